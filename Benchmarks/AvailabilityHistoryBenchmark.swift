@@ -5,7 +5,7 @@ import Reporting
 import Storage
 
 extension BenchmarkSection {
-    /// A monthly report must not take longer because the year was long.
+    /// Measures the monthly report, which must not get slower when the database holds a whole year.
     static let ledger = BenchmarkSection(
         name: "ledger",
         about: "a year of observations of 1,000 nodes and 5,000 workloads, and a report on its last month"
@@ -38,7 +38,8 @@ extension BenchmarkSection {
     }
 }
 
-/// Each day 9,000 workload changes (two in each of 4,500 places) and 1,000 of nodes, spread evenly; one month has 31 days.
+/// Sample data for one year. Each day has 9,000 workload changes and 1,000 node changes, spread evenly. The last month
+/// has 31 days.
 private struct AvailabilityBenchmarkData {
     private let start = Instant(milliseconds: 1_735_689_600_000)
     private let days = 365
@@ -70,7 +71,8 @@ private struct AvailabilityBenchmarkData {
             + (0..<1000).map { Self.node($0, at: start, ready: true) }
     }
 
-    /// A pod away and back of nine workloads in ten, a node not Ready and back of every second one.
+    /// Returns the changes of one day: 90% of the workloads lose pods briefly, and half of the nodes are briefly not
+    /// Ready.
     private func changes(after midnight: Instant, day: Int) -> [WatchedHealthSample] {
         (0..<4500).flatMap { index -> [WatchedHealthSample] in
             let number = (index + day) % 5000

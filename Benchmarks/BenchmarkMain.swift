@@ -18,7 +18,7 @@ struct BenchmarkMain {
     }
 }
 
-/// One section: it prints what it measures.
+/// A benchmark section that can be selected by name and prints its results.
 struct Benchmark: Sendable {
     var name: String
     /// The name with the arguments it takes.
@@ -43,7 +43,7 @@ struct Benchmark: Sendable {
 }
 
 extension Benchmark {
-    /// A section without arguments.
+    /// Wraps a section that takes no arguments.
     private init(_ section: BenchmarkSection) {
         self.init(name: section.name, usage: section.name) { _ in
             print("\(section.name): \(section.about)")
@@ -52,7 +52,7 @@ extension Benchmark {
     }
 }
 
-/// Figures that belong together.
+/// A named group of related measurements.
 struct BenchmarkSection: Sendable {
     var name: String
     var about: String

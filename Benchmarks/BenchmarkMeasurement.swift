@@ -1,17 +1,17 @@
 import Foundation
 import Reporting
 
-/// What one piece of work cost.
+/// The time and memory that one benchmark task used.
 struct BenchmarkMeasurement {
     var name: String
-    /// How many of whatever `name` counts.
+    /// The number of items that the task processed.
     var count: Int
     /// User and system time of the whole process (getrusage).
     var cpuSeconds: Double
     var wallSeconds: Double
     /// The highest resident size during the work, in MiB.
     var peakMemory: Double
-    /// What the same took in the plainest way; a figure beside a peer or a bound says more than one alone.
+    /// The cost of the same task in a baseline implementation, for comparison.
     var beside: Baseline?
 
     struct Baseline {
@@ -20,7 +20,7 @@ struct BenchmarkMeasurement {
         var wallSeconds: Double
     }
 
-    /// Does the work once and says what it cost.
+    /// Runs `work` once and measures it.
     static func measuring(
         _ name: String,
         count: Int,
@@ -66,7 +66,7 @@ struct BenchmarkMeasurement {
     private static func decimal(_ value: Double) -> String { String(format: "%.2f", value) }
 }
 
-/// What the kernel knows of this process.
+/// The CPU and memory usage of this process, as reported by the kernel.
 enum ProcessResourceUsage {
     static var cpuSeconds: Double {
         var usage = rusage()
@@ -75,12 +75,13 @@ enum ProcessResourceUsage {
         return seconds(usage.ru_utime) + seconds(usage.ru_stime)
     }
 
-    /// See proc(5): 5 sets the peak back to the present size. Elsewhere the peak is that of the whole process so far.
+    /// Resets the peak to the current size by writing 5 to `clear_refs`; see proc(5). On other systems, the peak covers
+    /// the whole process so far.
     static func resetPeakMemory() {
         try? Data("5".utf8).write(to: URL(fileURLWithPath: "/proc/self/clear_refs"))
     }
 
-    /// In MiB.
+    /// The peak resident memory, in MiB.
     static var peakMemory: Double {
         let status = (try? String(contentsOfFile: "/proc/self/status", encoding: .utf8)) ?? ""
         if let line = status.split(separator: "\n").first(where: { $0.hasPrefix("VmHWM:") }),

@@ -1,26 +1,27 @@
-// The same work by other clients, as far as they are installed.
+// Command lines of other SSH clients for the same tasks. Only installed clients are measured.
 import Foundation
 
-/// A client that logs in to many servers: how it is called for one command on each.
+/// An SSH client to compare with, and the shell commands that run it on many servers.
 struct ComparedSSHClient: Sendable {
     var name: String
-    /// The program that has to be there.
+    /// The program that must be installed.
     var program: String
-    /// A shell line; `$HOSTS`, `$LIST` (the hosts with commas), `$PORT`, `$LOGIN`, `$KEY`, `$KNOWN`, `$PARALLEL` and
-    /// `$COMMAND` stand for what the environment says.
+    /// The shell command that runs one command on each server. The environment provides `$HOSTS`, `$LIST` (the hosts,
+    /// comma-separated), `$PORT`, `$LOGIN`, `$KEY`, `$KNOWN`, `$PARALLEL` and `$COMMAND`.
     var line: String
-    /// For `$COUNT` commands on each connection; nil where the client keeps none.
+    /// The shell command that runs `$COUNT` commands on each connection. Nil if the client cannot reuse connections.
     var reusing: String?
-    /// Sends `$FILE` to `$TARGET` with the host's name behind it, or as the client names it; nil where it sends none.
+    /// The shell command that uploads `$FILE` to `$TARGET`, with the host name or the client's own suffix appended. Nil
+    /// if the client cannot upload.
     var pushing: String?
-    /// So cheap that it stands beside ours at every number of targets.
+    /// True for the minimal C client, which is fast enough to measure at every target count.
     var isBaseline = false
 
     static let options =
         #"-F none -p "$PORT" -i "$KEY" -o IdentitiesOnly=yes -o BatchMode=yes -o UserKnownHostsFile="$KNOWN" "#
         + "-o GlobalKnownHostsFile=/dev/null"
 
-    /// The compiled bare client; nil where it cannot be had.
+    /// Returns the minimal C client. `path` is nil if it could not be compiled.
     static func floor(_ path: String?) -> ComparedSSHClient {
         guard let path else {
             return ComparedSSHClient(name: "bare C on libssh2", program: "cc with libssh2", line: "", isBaseline: true)
@@ -35,7 +36,7 @@ struct ComparedSSHClient: Sendable {
         )
     }
 
-    /// Evenkeel as a user calls it, with its own settings.
+    /// Returns `evenkeel exec` as a user runs it, with its default settings.
     static func command(_ path: String) -> ComparedSSHClient {
         let line =
             #"'\#(path)' exec --hosts-file "$HOSTS" --port "$PORT" --user "$LOGIN" --identity "$KEY""#

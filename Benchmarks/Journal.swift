@@ -5,7 +5,7 @@ import Rollout
 import Storage
 
 extension BenchmarkSection {
-    /// Every step of a run waits for the journal, and taking a run up reads it whole.
+    /// Measures the journal. Every step of a run waits for a write, and resuming a run reads all events.
     static let journal = BenchmarkSection(
         name: "journal",
         about: "events synced to the disk one by one, and a run rebuilt from them"
@@ -39,7 +39,7 @@ extension BenchmarkSection {
     }
 }
 
-/// A run over forty nodes with nine pods each, in waves of twenty.
+/// Sample journal data: a run of 40 nodes with 9 pods each, in waves of 20.
 private enum JournalBenchmarkData {
     private static let waves = (0..<2).map { wave in (0..<20).map { "node-\(wave * 20 + $0)" } }
 
@@ -82,7 +82,7 @@ private enum JournalBenchmarkData {
         ]
     }
 
-    /// The least that can be done for as many lines that outlive a power cut.
+    /// The baseline: appends `count` lines to a plain file and syncs each to the disk.
     static func appendBare(_ count: Int, to path: String) throws {
         let file = open(path, O_WRONLY | O_CREAT | O_APPEND, 0o600)
         guard file >= 0 else { throw CocoaError(.fileWriteUnknown) }

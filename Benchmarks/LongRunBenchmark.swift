@@ -2,10 +2,10 @@ import Foundation
 import Simulation
 import TestSupport
 
-/// The program itself on a practice cluster, with a real sshd for its machines, while budgets are spent now and then: how long
-/// no node is out though others wait, and how much memory the program needs.
+/// Runs the real program against a fake cluster and a real sshd, while some PDBs block evictions from time to time.
+/// Measures the idle time and the memory use.
 ///
-/// `long-run [NODES PODS OUT]`; by default 500 nodes with 5,000 pods, 25 out at once.
+/// Usage: `long-run [NODES PODS OUT]`. The default is 500 nodes with 5,000 pods, 25 out at once.
 func benchmarkLongRun(arguments: [String]) async throws {
     let numbers = arguments.compactMap { Int($0) }
     let (nodes, pods, out) = numbers.count == 3 ? (numbers[0], numbers[1], numbers[2]) : (500, 5_000, 25)
@@ -53,7 +53,7 @@ private func settingsText(for nodes: Int, _ site: SSHBenchmarkTargets) -> String
     return "\(ssh)become: none}\nnodes:\n\(hosts)"
 }
 
-/// What was seen of a run, second by second.
+/// Samples the cordoned nodes and the memory use of a run once per second.
 private struct LongRunSampler {
     let process: Int32
     private var out: Set<String> = []
@@ -91,7 +91,7 @@ private struct LongRunSampler {
             + "\(early) MiB after 50 nodes, \(last) MiB at the end"
     }
 
-    /// In MiB; nil once the process has ended.
+    /// Returns the resident memory of the process in MiB. Nil if the process has ended.
     private static func memory(of process: Int32) -> Int? {
         let status = try? String(contentsOfFile: "/proc/\(process)/status", encoding: .utf8)
         let line = status?.split(separator: "\n").first { $0.hasPrefix("VmRSS:") }
@@ -99,12 +99,13 @@ private struct LongRunSampler {
     }
 }
 
-/// The built command at work. The sshd beside it would keep Foundation from hearing of its end.
+/// A running `evenkeel` process. Uses `posix_spawn`, because Foundation does not detect the exit while the sshd is
+/// running.
 private struct SpawnedProgram {
     let process: pid_t
     private(set) var exitCode: Int32?
 
-    /// - Parameter log: gets what the program says beside its result.
+    /// - Parameter log: the file that receives the standard error of the program.
     init(_ arguments: [String], _ log: URL) throws {
         let path = Bundle.main.executableURL?.deletingLastPathComponent().appending(path: "evenkeel").path ?? ""
         var words: [UnsafeMutablePointer<CChar>?] = ([path] + arguments).map { strdup($0) } + [nil]
@@ -127,7 +128,7 @@ private struct SpawnedProgram {
     }
 }
 
-/// Lets five budgets allow nothing for a while, again and again.
+/// Repeatedly sets five random PDBs to allow no disruption for 60 s, and then restores them for 30 s.
 private func spendBudgets(on server: FakeAPIServer) async throws {
     var random = SplitMix(seed: 7)
     while true {
@@ -144,7 +145,8 @@ private func spendBudgets(on server: FakeAPIServer) async throws {
 }
 
 extension FakeAPIServer {
-    /// All nodes are reached on this machine, which a run compares with what the cluster says of them.
+    /// Gives all nodes the boot ID and machine ID of this machine. SSH reaches this machine for every node, and a run
+    /// compares the IDs.
     fileprivate func useLocalMachineIDs() {
         func line(_ file: String) -> FakeAPIJSONValue {
             .string((try? String(contentsOfFile: file, encoding: .utf8))?.trimmingCharacters(in: .newlines) ?? "")

@@ -1,15 +1,16 @@
 import ClusterModel
 
-/// Drains nodes in the order of their names, a batch at a time, with new pods placed as the default scheduler does.
+/// A baseline that drains nodes by name, in batches, and places replacement pods like the default scheduler.
 ///
-/// Filters are requests, selectors, affinity to nodes, taints, cordons and required anti-affinity to pods of its own kind;
-/// the score is the mean free share of CPU and memory over as many feasible nodes as the scheduler looks at. Budgets hold
-/// evictions back to later rounds; one that allows nothing counts as 1. Pending pods are tried again in every round.
+/// The filters are requests, selectors, node affinity, taints, cordons and required anti-affinity within a workload.
+/// The score is the mean free share of CPU and memory. Only as many feasible nodes are scored as in the scheduler. PDBs
+/// delay evictions to later rounds; a PDB that allows none counts as allowing 1. Pending pods are retried in every
+/// round.
 struct NameOrderDrainBaseline {
     private(set) var batches = 0
     private(set) var rounds = 0
     private(set) var evictions = 0
-    /// Nodes that still held pods when nothing moved any more.
+    /// The number of nodes that still had pods when no more progress was possible.
     private(set) var undrainedNodes = 0
     var everPending: Int { waited.count }
 
@@ -19,14 +20,14 @@ struct NameOrderDrainBaseline {
     private var podsOnNode: [[Int]]
     private var pending: [Int] = []
     private var waited: Set<Int> = []
-    /// By pod: the number of its budget, or -1.
+    /// Indexed by pod: the index of its PDB, or -1.
     private var budget: [Int]
     private var allowed: [Int] = []
-    /// By anti-affinity group and domain: its pods.
+    /// The number of pods for each anti-affinity group and topology domain.
     private var antiAffinityCounts: [AntiAffinityDomain: Int] = [:]
     private var group: [Int]
     private var topology: [String] = []
-    /// Where the scheduler goes on looking.
+    /// The index of the node at which the scheduler starts its next search.
     private var cursor = 0
 
     private struct AntiAffinityDomain: Hashable {
@@ -122,7 +123,7 @@ struct NameOrderDrainBaseline {
         return waiting.count - pending.count
     }
 
-    /// One round: what the budgets allow; pods that wait for a node count against theirs.
+    /// Evicts as many pods as the PDBs allow in one round. Pending pods count against their PDBs.
     private mutating func evictOnce(from batch: [Int]) -> Int {
         var left = allowed
         for pod in pending where budget[pod] >= 0 { left[budget[pod]] -= 1 }
@@ -144,7 +145,7 @@ struct NameOrderDrainBaseline {
 
     private mutating func place(_ pod: Int) {
         let count = cluster.nodes.count
-        // As many as the scheduler scores: all of a hundred nodes, a shrinking share of more.
+        // The number of nodes that the scheduler scores: all up to 100 nodes, and a shrinking share in larger clusters.
         let wanted = count <= 100 ? count : max(100, count * max(5, 50 - count / 125) / 100)
         var best: (node: Int, share: Double)?
         var feasible = 0

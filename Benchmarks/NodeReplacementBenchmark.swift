@@ -4,9 +4,9 @@ import Simulation
 import Subprocess
 import SystemPackage
 
-/// The program itself on a big practice cluster: plans to replace a node, and carries that out.
+/// Runs the real program against a large fake cluster: plans a node replacement and executes it.
 ///
-/// `campaign [NODES PODS]`; by default 5,000 nodes with 150,000 pods.
+/// Usage: `campaign [NODES PODS]`. The default is 5,000 nodes with 150,000 pods.
 func benchmarkNodeReplacement(arguments: [String]) async throws {
     let numbers = arguments.compactMap { Int($0) }
     let (nodes, pods) = numbers.count == 2 ? (numbers[0], numbers[1]) : (5_000, 150_000)
@@ -34,7 +34,7 @@ func benchmarkNodeReplacement(arguments: [String]) async throws {
     }
 }
 
-/// One whose workloads have settled.
+/// Creates a fake cluster whose workloads have reached a steady state.
 func makeFakeCluster(nodes: Int, pods: Int, in folder: URL) throws -> FakeKubernetes {
     let file = folder.appending(path: "snapshot.json")
     var maker = SnapshotGenerator(nodes: nodes, pods: pods)
@@ -48,7 +48,7 @@ func makeFakeCluster(nodes: Int, pods: Int, in folder: URL) throws -> FakeKubern
     return cluster
 }
 
-/// The release build of the command, which lies beside this one.
+/// The release build of `evenkeel`, in the same folder as the benchmark executable.
 struct ProgramUnderTest {
     struct ExitError: Error, CustomStringConvertible {
         let description: String
@@ -57,14 +57,16 @@ struct ProgramUnderTest {
     let folder: URL
     let options: [String]
 
-    /// Its output lies in `folder` under `name`. The peak is that of all that were measured so far.
+    /// Runs the program and writes its output to the file `name` in `folder`. The peak memory is the maximum of all
+    /// runs so far.
     func measure(_ name: String, count: Int, _ arguments: [String]) async throws -> BenchmarkMeasurement {
         let output = folder.appending(path: name)
         try Data().write(to: output)
         let program = Bundle.main.executableURL?.deletingLastPathComponent().appending(path: "evenkeel").path ?? ""
         let clock = ContinuousClock()
         let (start, before) = (clock.now, Self.childProcessUsage)
-        // Foundation's Process does not see the end of a program while an sshd that it has started still runs.
+        // Foundation's `Process` does not detect the exit of a program while an sshd that Foundation started is still
+        // running.
         let result = try await Subprocess.run(
             .path(FilePath(program)),
             arguments: Arguments(arguments + options),

@@ -5,7 +5,7 @@ struct OtherSSHClientsBenchmark {
     let site: SSHBenchmarkTargets
     let options: SSHBenchmarkOptions
     private let folder: URL
-    /// Those that stand beside ours at every number of targets: the bare client, and the command itself.
+    /// The clients that are measured at every target count: the minimal C client and `evenkeel exec`.
     let baselines: [ComparedSSHClient]
     let others: [ComparedSSHClient]
 
@@ -21,9 +21,9 @@ struct OtherSSHClientsBenchmark {
         others = ComparedSSHClient.others
     }
 
-    /// Measures first connections, and commands on open ones.
+    /// Measures first connections, and commands on open connections.
     ///
-    /// - Returns: the bare client's rows.
+    /// - Returns: the results of the minimal C client.
     func run(_ count: Int, _ peers: [ComparedSSHClient]) throws -> [MeasuredSSHOperation: SSHBenchmarkRow] {
         let hosts = Array(site.hosts.prefix(count))
         var floor: [MeasuredSSHOperation: SSHBenchmarkRow] = [:]
@@ -58,7 +58,7 @@ struct OtherSSHClientsBenchmark {
         try FileManager.default.removeItem(atPath: file)
     }
 
-    /// Connecting is taken off: the same with one command.
+    /// Measures commands on open connections. Subtracts a run with one command to remove the cost of connecting.
     private func reused(
         _ peer: ComparedSSHClient,
         _ line: String,
@@ -96,7 +96,8 @@ struct OtherSSHClientsBenchmark {
         ]
     }
 
-    /// Whether a program is on the path; a name with spaces is asked itself.
+    /// True if the client is installed. A `program` with spaces is run as a test command; any other is searched on the
+    /// path.
     private func isInstalled(_ peer: ComparedSSHClient) -> Bool {
         let question = peer.program.contains(" ") ? peer.program : "command -v '\(peer.program)'"
         if !peer.program.hasPrefix("cc "), Self.shell(question, [:]) == 0 { return true }
@@ -104,14 +105,15 @@ struct OtherSSHClientsBenchmark {
         return false
     }
 
-    /// - Returns: what it cost, and 1 for a client that says it failed.
+    /// - Returns: the cost, and 1 if the client failed or else 0.
     private func measure(_ line: String, _ environment: [String: String]) -> (SSHResourceUsage.UsageDelta, Int) {
         let start = SSHResourceUsage.children(site)
         let status = Self.shell(line, environment)
         return (SSHResourceUsage.children(site) - start, status == 0 ? 0 : 1)
     }
 
-    /// One at a time, and nothing else meanwhile, so that what ended children used is this line's.
+    /// Runs a shell command. No other child process may run meanwhile, because the usage of all ended children is
+    /// attributed to this command.
     private static func shell(_ line: String, _ environment: [String: String]) -> Int32 {
         for (name, value) in environment { setenv(name, value, 1) }
         return system("{ \(line)\n} </dev/null >/dev/null 2>&1")

@@ -3,9 +3,9 @@ import Foundation
 import Kubernetes
 import Planning
 
-/// Reads a snapshot and plans for it, beside bare parsers, bounds and naive orders.
+/// Measures reading a snapshot and planning, compared with plain parsers, lower bounds and naive drain orders.
 ///
-/// Without a snapshot, 1,523 nodes with 8,152 pods and 5,000 nodes with 150,000 pods are made and thrown away.
+/// Without a snapshot, generates two temporary ones: 1,523 nodes with 8,152 pods, and 5,000 nodes with 150,000 pods.
 func benchmarkPlanning(arguments: [String]) throws {
     if let snapshot = arguments.first {
         let counts = arguments.dropFirst(2).first.map { $0.split(separator: ",").compactMap { Int($0) } } ?? [20]
@@ -24,7 +24,7 @@ func benchmarkPlanning(arguments: [String]) throws {
     }
 }
 
-/// In a process of its own, whose memory nothing else has touched.
+/// Runs the benchmark in a new process, so that earlier work does not affect the memory figures.
 private func measureAlone(_ snapshot: URL, out: [Int]) throws {
     let process = Process()
     process.executableURL = URL(fileURLWithPath: CommandLine.arguments[0])
@@ -33,11 +33,11 @@ private func measureAlone(_ snapshot: URL, out: [Int]) throws {
     process.waitUntilExit()
 }
 
-/// Plans the service of every node of a snapshot, and beside it prints the bounds and what naive orders cost.
+/// Plans maintenance for every node of a snapshot. Also prints the lower bounds and the cost of naive drain orders.
 ///
-/// Pods without a controller are waived, so that every node takes part; there is no default budget.
+/// Pods without a controller are waived, so that every node takes part. There is no default budget.
 ///
-/// - Parameter out: how many nodes may be out at once, one plan for each.
+/// - Parameter out: the limits for nodes out at once. One plan is made for each.
 private func plan(_ snapshot: URL, out: [Int]) throws {
     let cluster = try SnapshotReader.read(paths: [snapshot.path])
     print("planning \(snapshot.lastPathComponent): \(cluster.nodes.count) nodes, \(cluster.pods.count) pods")

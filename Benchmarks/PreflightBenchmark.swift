@@ -2,10 +2,11 @@ import ClusterModel
 import Foundation
 import Simulation
 
-/// The time of `plan --ssh` for many machines, beside that for one.
+/// Compares the time of `plan --ssh` for many machines with the time for one.
 ///
-/// `preflight [NODES [SECONDS]]`; by default 100 nodes whose checks take 10 s. All machines are one sshd on this computer,
-/// so the check waits instead of using its processor. It loads the library of package functions, as the built-in ones do.
+/// Usage: `preflight [NODES [SECONDS]]`. The default is 100 nodes whose checks take 10 s. One local sshd stands in for
+/// all machines, so the check sleeps instead of using CPU. The playbook includes the package library, as the built-in
+/// playbooks do.
 func benchmarkPreflight(arguments: [String]) async throws {
     let numbers = arguments.compactMap { Int($0) }
     let (nodes, seconds) = (numbers.first ?? 100, numbers.dropFirst().first ?? 10)

@@ -2,9 +2,9 @@ import ClusterModel
 import Foundation
 import Kubernetes
 
-/// Reads a snapshot as `plan` does, and beside it parsers that do nothing else, on the same file.
+/// Measures reading a snapshot as `plan` does, compared with plain parsers on the same file.
 ///
-/// Peak memory counts what is resident beyond the mapped file.
+/// The peak memory excludes the mapped file.
 func benchmarkReading(file: String) throws {
     let size = try Data(contentsOf: URL(fileURLWithPath: file), options: .alwaysMapped).count
     print("reading \(file): \(size / 1_000_000) MB")
@@ -28,7 +28,7 @@ func benchmarkReading(file: String) throws {
     print("  Foundation's JSONSerialization: \(parsing.text(of: size))")
 }
 
-/// Counts strings, brackets and other values byte by byte: the least that any parser does.
+/// Counts strings, brackets and other values byte by byte. This is the minimum work of any JSON parser.
 private func walk(_ bytes: UnsafeRawBufferPointer) -> Int {
     var tokens = 0
     var index = 0
@@ -55,13 +55,13 @@ private func walk(_ bytes: UnsafeRawBufferPointer) -> Int {
     return tokens
 }
 
-/// What some work took of the processor and of the memory.
+/// The CPU time and peak memory that a task used.
 private struct CPUAndMemoryCost {
     var cpuSeconds: Double
     var peakBytes: Int
 
     static func of(_ work: () throws -> Void) throws -> CPUAndMemoryCost {
-        // Lets the kernel count the peak anew; where it does not, the peak of the whole process is shown.
+        // Reset the peak memory counter. If the kernel does not support this, the peak of the whole process is shown.
         try? Data("5".utf8).write(to: URL(fileURLWithPath: "/proc/self/clear_refs"))
         let start = cpuSeconds()
         try work()

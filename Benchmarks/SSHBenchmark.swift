@@ -1,18 +1,18 @@
-// What the SSH client costs: CPU and memory for many servers at once.
+// Measures the CPU and memory use of the SSH client with many servers at once.
 import Foundation
 import NIOCore
 import NIOPosix
 import SSH
 
-/// Measures first connections, commands on open ones, and uploads.
+/// Measures first connections, commands on open connections, and uploads.
 ///
 ///     ssh [--targets 50,200,1000] [--commands 10] [--parallel 64] [--push 10] [--megabytes 50]
 ///         [--peers 50 | --peers none] [--hosts FILE --port N --user U --identity FILE --known-hosts FILE]
 ///
-/// Without `--hosts`, starts an sshd of its own whose targets are addresses of the loopback, 127.0.1.1 and on. CPU is
-/// the client's; that of the servers, where they are this program's own, has a column of its own. A bare client in C and
-/// the command `evenkeel exec` do the same for as many targets, the peers that are installed for `--peers`. Compare
-/// figures with those of other clients of the same run only.
+/// Without `--hosts`, starts a local sshd and uses loopback addresses from 127.0.1.1 as targets. The CPU column is for
+/// the client; the local sshd has its own column. A minimal C client and `evenkeel exec` run with each count of
+/// `--targets`. Other installed clients run with each count of `--peers`. Only compare figures from the same benchmark
+/// run.
 func benchmarkSSH(arguments: [String]) async throws {
     let options = try SSHBenchmarkOptions(arguments)
     let server = options.hosts == nil ? try await SSHBenchmarkServer.start() : nil
@@ -35,7 +35,7 @@ struct SSHBenchmarkOptions {
     var megabytes = 50
     var command = "uname -r"
     var hosts: String?
-    /// With how many targets the peers are measured.
+    /// The target counts at which other SSH clients are measured.
     var peers = [50]
     var port = 22
     var user = NSUserName()
@@ -68,7 +68,7 @@ struct SSHBenchmarkOptions {
         }
     }
 
-    /// Makes what is uploaded: random bytes, so that nothing compresses them.
+    /// Creates the file to upload. Its bytes are random, so that compression has no effect.
     func file(in folder: String) throws -> String {
         let path = folder + "/benchmark-push"
         var generator = SystemRandomNumberGenerator()
@@ -95,7 +95,7 @@ struct SSHBenchmarkOptions {
     }
 }
 
-/// Where the servers are, and how to log in.
+/// The addresses of the SSH servers, and the login settings.
 struct SSHBenchmarkTargets: Sendable {
     var hosts: [String]
     var port: Int
@@ -103,9 +103,9 @@ struct SSHBenchmarkTargets: Sendable {
     var identity: String
     var knownHosts: KnownHosts
     var knownHostsFile: String
-    /// The listener, where it is this program's own.
+    /// The process ID of the sshd. Nil if the benchmark did not start it.
     var serverID: Int32?
-    /// For files that are pushed; the servers must be able to write there.
+    /// The folder for uploaded files. The servers must be able to write there.
     var folder: String
 }
 
@@ -132,7 +132,7 @@ struct SSHBenchmark {
         if options.push > 0, !options.peers.isEmpty { try peers.push(options.push) }
     }
 
-    /// - Parameter rows: the bare client's, by what they measure.
+    /// - Parameter rows: the results of the minimal C client, by operation.
     private func measureOwnClient(_ count: Int, beside rows: [MeasuredSSHOperation: SSHBenchmarkRow]) async throws {
         let hosts = Array(site.hosts.prefix(count))
         try await first(hosts).show(besides: rows)
@@ -207,9 +207,9 @@ struct SSHBenchmark {
         )
     }
 
-    /// Does the work for every host, so many at a time.
+    /// Runs `work` for every host, with limited parallelism.
     ///
-    /// - Returns: for how many it failed.
+    /// - Returns: the number of hosts that failed.
     private func each(_ hosts: [String], _ work: @escaping @Sendable (String) async throws -> Bool) async -> Int {
         await withTaskGroup(of: Bool.self) { group in
             var waiting = hosts[...]

@@ -1,4 +1,4 @@
-// An sshd whose targets are addresses of the loopback.
+// A local sshd that serves all loopback addresses as benchmark targets.
 import Foundation
 import SSH
 
@@ -11,7 +11,7 @@ struct SSHBenchmarkServer {
         let description: String
     }
 
-    /// As root logs in as root, else as the user who runs this.
+    /// Starts the sshd. Logins use the account that runs the benchmark.
     static func start() async throws -> SSHBenchmarkServer {
         let folder = FileManager.default.temporaryDirectory.appending(path: "benchmark-\(UUID().uuidString)")
         try FileManager.default.createDirectory(at: folder.appending(path: "home"), withIntermediateDirectories: true)
@@ -58,8 +58,8 @@ struct SSHBenchmarkServer {
         generator.waitUntilExit()
     }
 
-    /// Without PAM, sshd lets no account in whose password is locked; sessions get an empty HOME, so that nobody's
-    /// start-up files are measured.
+    /// Returns the sshd configuration. Without PAM, sshd rejects accounts with a locked password. Sessions get an empty
+    /// HOME, so that shell startup files are not measured.
     private static func configuration(_ folder: String, port: Int) -> String {
         let shadow = (try? String(contentsOfFile: "/etc/shadow", encoding: .utf8)) ?? ""
         let needsPAM = shadow.split(separator: "\n").contains { $0.hasPrefix("\(NSUserName()):!") }

@@ -1,22 +1,22 @@
-// What SSH clients use, and how it is printed.
+// Measures and prints the resource usage of SSH clients.
 import Foundation
 
-/// What is measured.
+/// The SSH operation that is measured.
 enum MeasuredSSHOperation: String {
     case first = "first connection, 1 command"
     case reused = "commands, reused"
     case push = "upload"
 
-    /// For what the CPU seconds are given.
+    /// The unit of work for which CPU seconds are reported.
     var unit: String { self == .push ? "GB" : "1,000" }
 }
 
-/// One line of the table.
+/// A row of the result table.
 struct SSHBenchmarkRow {
     var who: String
     var work: MeasuredSSHOperation
     var count: Int
-    /// For how many it failed; 1 for a client that only says that it did.
+    /// The number of failed targets. 1 if the client reports only that it failed.
     var failed: Int
     var cost: SSHResourceUsage.UsageDelta
     var units: Double
@@ -57,7 +57,7 @@ struct SSHBenchmarkRow {
                 ratio ?? ""
             )
         )
-        // A reader at the other end of a pipe sees each line as it comes.
+        // Flush, so that each line shows up at once when the output is piped.
         fflush(nil)
     }
 
@@ -70,13 +70,13 @@ struct SSHBenchmarkRow {
     }
 }
 
-/// What a client and its servers have used so far.
+/// The resources that a client and its servers have used so far.
 struct SSHResourceUsage {
-    /// What lies between two of these.
+    /// The difference between two usage samples.
     struct UsageDelta {
         var cpu: Double
         var wall: Double
-        /// nil where the servers are somebody else's. The kernel counts it in hundredths of a second.
+        /// CPU seconds of the servers, in steps of 0.01 s. Nil if the benchmark did not start the servers.
         var servers: Double?
 
         static func - (left: UsageDelta, right: UsageDelta) -> UsageDelta {
@@ -96,10 +96,10 @@ struct SSHResourceUsage {
     private let cost: UsageDelta
     let peakMebibytes: Double
 
-    /// This process's own.
+    /// Returns the usage of this process.
     static func own(_ site: SSHBenchmarkTargets) -> SSHResourceUsage { SSHResourceUsage(RUSAGE_SELF.rawValue, site) }
 
-    /// That of the programs it ran to their ends.
+    /// Returns the usage of the child processes that have ended.
     static func children(_ site: SSHBenchmarkTargets) -> SSHResourceUsage {
         SSHResourceUsage(RUSAGE_CHILDREN.rawValue, site)
     }
@@ -116,13 +116,13 @@ struct SSHResourceUsage {
         peakMebibytes = Double(usage.ru_maxrss) / 1_024
     }
 
-    /// Of a process and the children it has seen the end of: fields 14 to 17 of proc_pid_stat(5).
+    /// Returns the CPU seconds of a process and its ended children: fields 14 to 17 of proc_pid_stat(5).
     private static func cpuSecondsWithChildren(_ id: Int32) -> Double? {
         guard let text = try? String(contentsOfFile: "/proc/\(id)/stat", encoding: .utf8),
             let end = text.lastIndex(of: ")")
         else { return nil }
         let fields = text[end...].split(separator: " ").dropFirst().compactMap { Double($0) }
-        // The state, field 3, is no number.
+        // Field 3, the state, is not a number and was dropped above.
         guard fields.count > 13 else { return nil }
         return fields[10..<14].reduce(0, +) / Double(sysconf(Int32(_SC_CLK_TCK)))
     }

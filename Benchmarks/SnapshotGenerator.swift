@@ -1,8 +1,8 @@
 import Foundation
 import TestSupport
 
-/// Writes a snapshot in `kubectl get -o json`'s shape: ReplicaSets' pods spread over nodes of a few sizes, each budget
-/// large enough that every node can leave. The same counts and seed give the same bytes.
+/// Generates a snapshot in the format of `kubectl get -o json`, with ReplicaSet pods spread over nodes of several
+/// sizes. The PDBs allow every node to be drained. The same counts and seed give the same bytes.
 struct SnapshotGenerator {
     private let nodeCount: Int
     private let podCount: Int
@@ -10,9 +10,9 @@ struct SnapshotGenerator {
     private var free: [(cpu: Int, memory: Int, pods: Int)] = []
 
     private static let zones = 3
-    /// Cores and GiB of the machines, as a data centre buys them over the years.
+    /// The machine sizes, as cores and GiB of memory.
     private static let machines = [(32, 128), (64, 256), (96, 384), (128, 768)]
-    /// Of all CPU and memory, what is asked for.
+    /// The share of all CPU and memory that pods request.
     private static let load = 0.68
 
     init(nodes: Int, pods: Int, seed: UInt64 = 1) {
@@ -21,7 +21,7 @@ struct SnapshotGenerator {
         random = SplitMix(seed: seed)
     }
 
-    /// - Throws: Where `file` cannot be written.
+    /// - Throws: if `file` cannot be written.
     mutating func write(to file: URL) throws {
         guard FileManager.default.createFile(atPath: file.path, contents: nil) else {
             throw CocoaError(.fileWriteUnknown)
@@ -61,7 +61,7 @@ struct SnapshotGenerator {
             + #""nodeInfo":{"kubeletVersion":"v1.36.1","osImage":"Linux"}}}"#
     }
 
-    /// A ReplicaSet, its budget and its pods.
+    /// Returns the JSON of a ReplicaSet, its pods and sometimes a PDB.
     private mutating func workload(_ number: Int, size: Int, share: Double) -> String {
         let name = "app-\(number)"
         let cpu = max(50, Int(share * Double(50 + random.below(100)) / 100))
@@ -100,7 +100,7 @@ struct SnapshotGenerator {
         return text
     }
 
-    /// The emptiest of a few nodes taken at random, as a scheduler that scores a sample.
+    /// Places a pod on the emptiest node of a random sample, as the scheduler does in large clusters.
     private mutating func place(cpu: Int, avoiding taken: Set<Int>) -> Int? {
         var best: Int?
         for _ in 0..<64 {

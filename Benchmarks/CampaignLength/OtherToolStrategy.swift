@@ -2,14 +2,16 @@ import ClusterModel
 import Planning
 import Simulation
 
-/// How others go about a campaign, on the same cluster with the same times: they drain, are refused, and ask again.
+/// Simulates the drain strategy of another tool on the same cluster with the same timings. Refused evictions are
+/// retried.
 struct OtherToolStrategy: Sendable {
     var name: String
-    /// Nodes out at once; nil for as many as the limit says.
+    /// The number of nodes out at once. Nil to use the limit of the run.
     var maxOut: Int?
-    /// Nodes leave in groups, are served once the whole group is empty, and the next group waits for all of them.
+    /// True if nodes drain in groups. Maintenance starts when the whole group is empty, and the next group waits for
+    /// this one.
     var isGrouped = false
-    /// In an order that says nothing, else by name.
+    /// True if nodes drain in random order, false if by name.
     var isShuffled = false
 
     static let all = [
@@ -18,10 +20,10 @@ struct OtherToolStrategy: Sendable {
         OtherToolStrategy(name: "rolling, with a lock (kured)", isShuffled: true),
     ]
 
-    /// Whoever needs longer is stuck.
+    /// A run that takes longer counts as stuck.
     private static let timeout: Duration = .seconds(3 * 86_400)
 
-    /// - Returns: the cluster afterwards, and whether all nodes were served.
+    /// - Returns: the cluster afterwards, and whether all nodes finished their maintenance.
     func simulate(_ plan: Plan, limit: Int, on fleet: SimulatedCluster) -> (SimulatedCluster, isDone: Bool) {
         var run = OtherToolRun(fleet, waiting: order(plan, fleet), maxOut: maxOut ?? limit, isGrouped: isGrouped)
         run.advance()
@@ -33,7 +35,7 @@ struct OtherToolStrategy: Sendable {
         return (run.fleet, run.isDone)
     }
 
-    /// The control plane first.
+    /// Returns the nodes in drain order, control plane nodes first.
     private func order(_ plan: Plan, _ fleet: SimulatedCluster) -> [Int] {
         let planned = Set(plan.nodes.compactMap(fleet.input.node))
         let nodes = (isShuffled ? fleet.times.shuffled : Array(fleet.podsOnNode.indices)).filter(planned.contains)
@@ -49,7 +51,7 @@ private struct OtherToolRun {
     private var draining: Set<Int> = []
     private var inMaintenance: Set<Int> = []
 
-    /// Before a refused eviction is asked for again, as `kubectl drain` has it; in seconds.
+    /// Seconds to wait before a refused eviction is retried, as in `kubectl drain`.
     private static let retryDelay = 5.0
 
     init(_ fleet: SimulatedCluster, waiting: [Int], maxOut: Int, isGrouped: Bool) {
@@ -74,7 +76,7 @@ private struct OtherToolRun {
     mutating func advance() {
         startMaintenance()
         drain()
-        // Some had nothing to lose.
+        // Nodes without pods are drained at once.
         startMaintenance()
     }
 
@@ -100,7 +102,7 @@ private struct OtherToolRun {
         }
     }
 
-    /// Nodes of the control plane leave alone.
+    /// A control plane node may only be out alone.
     private func mayLeave(_ node: Int) -> Bool {
         let out = draining.union(inMaintenance)
         return out.isEmpty || !fleet.input.isControlPlane[node] && !out.contains { fleet.input.isControlPlane[$0] }

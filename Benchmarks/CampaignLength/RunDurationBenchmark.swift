@@ -7,11 +7,11 @@ import Rollout
 import Simulation
 import TestSupport
 
-/// How long a campaign takes from its first cordon to its last node's return, in virtual time, by the production runner and
-/// by what others do.
+/// Measures the virtual time from the first cordon to the last uncordon, for Evenkeel and for the strategies of other
+/// tools.
 ///
-/// Without a snapshot: a cluster of 30 nodes as a shop has it, with 3 out at once, and made ones of 60, 200 and 1,000 nodes
-/// with a tenth of them out.
+/// Without a snapshot, uses a typical 30-node cluster with 3 nodes out at once. Also uses generated clusters of 60, 200
+/// and 1,000 nodes with 10% out at once.
 func benchmarkRunDuration(arguments: [String]) async throws {
     if let snapshot = arguments.first {
         let seeds = option("--seeds", of: arguments).flatMap { Int($0) } ?? 20
@@ -36,7 +36,7 @@ private func option(_ name: String, of arguments: [String]) -> String? {
     arguments.firstIndex(of: name).flatMap { $0 + 1 < arguments.count ? arguments[$0 + 1] : nil }
 }
 
-/// One cluster, whose nodes are all to be served.
+/// Compares run durations on one cluster in which all nodes need maintenance.
 private struct RunDurationComparison {
     private let input: SimulationInput
     private let plan: Plan
@@ -55,7 +55,7 @@ private struct RunDurationComparison {
         limit = policy.nodesOut(of: cluster.nodes.count)
     }
 
-    /// One campaign, beside the least that it could take.
+    /// The result of one simulated run, with the lower bound for its duration.
     private struct SimulatedRunResult: Sendable {
         var simulation: SimulatedCluster
         var isDone: Bool
@@ -120,7 +120,8 @@ private struct RunDurationComparison {
         print(summaryWithoutHistory(seeds: seeds) + "\n")
     }
 
-    /// Before the first campaign nobody knows the slow machines, and whoever starts one late waits for it.
+    /// Describes how close a first run can come to the bound. The slow machines are still unknown, and one that starts
+    /// late delays the end.
     private func summaryWithoutHistory(seeds: Int) -> String {
         let nodes = plan.nodes.compactMap(input.node)
         let ratios = (1...UInt64(seeds)).flatMap { seed in

@@ -2,11 +2,11 @@ import HeapModule
 import Simulation
 import TestSupport
 
-/// What no way to go about a campaign can beat with so many nodes out at once: the control plane takes its time, then
-/// the places, the scarcest budget or the slowest node take theirs.
+/// A lower bound for the duration of a run with `limit` nodes out at once. Adds the time of the control plane to the
+/// worst bottleneck: the limit, the tightest PDB or the slowest node.
 struct RunDurationLowerBound {
     let seconds: Double
-    /// How long each worker is out at least.
+    /// The minimum seconds for which each worker is out.
     private let workers: [Double]
     private let controlPlane: Double
     private let limit: Int
@@ -20,7 +20,7 @@ struct RunDurationLowerBound {
             onNode[node, default: [:]][workload, default: []].append(pod)
             if !ground.isControlPlane[node] { ofWorkload[workload, default: []].append(pod) }
         }
-        /// The last pods that a budget lets go need not be Ready again.
+        /// The drain need not wait until the replacements of the last evicted pods are Ready.
         func leaving(_ workload: Int, _ pods: [Int]) -> Double {
             let allowed = pods.map { ground.maxUnavailable(with: $0) ?? .max }.max() ?? .max
             let atOnce = max(1, min(allowed, pods.count))
@@ -44,7 +44,8 @@ struct RunDurationLowerBound {
         seconds = controlPlane + (parts.max() ?? 0)
     }
 
-    /// The same for everybody who does not know which machines are slow: each place is taken again at once, by any node.
+    /// Estimates the best duration if the slow machines are unknown: each free slot is filled at once with a random
+    /// node.
     func secondsWithoutHistory(using random: inout SplitMix) -> Double {
         var slots = Heap(repeatElement(0.0, count: limit))
         var end = 0.0

@@ -4,8 +4,8 @@ import Simulation
 import TestSupport
 
 extension SimulationScenario {
-    /// Times as the judge of campaigns has them: half of the nodes take 4 minutes, one in twenty 12, and one in sixty-six half an
-    /// hour. Pods are gone after 5 to 30 s, and their successors Ready after 10 to 60 s.
+    /// Generates timings for the benchmark. The median node takes 4 minutes, one in 20 takes 12 or more, and one in 66
+    /// takes 30. Pods terminate in 5 to 30 s, and replacement pods are Ready in 10 to 60 s.
     init(_ ground: SimulationInput, seed: UInt64) {
         var random = SplitMix(seed: seed)
         let nodes = ground.cluster.nodes.count
@@ -19,7 +19,7 @@ extension SimulationScenario {
         let readiness = ground.pods.map { _ in (0..<Self.samplesPerPod).map { _ in between(10, 60) } }
         let ties = (0..<Self.tieBreakerRows * nodes).map { _ in between(0, 1) }
         let shuffled = Array(0..<nodes).shuffled(using: &random)
-        // Mostly within a quarter of it.
+        // The duration in an earlier run is mostly within 25% of the duration in this run.
         let earlier = service.map { $0 * exp(bell() / 4) }
         self.init(
             maintenance: service,
@@ -33,7 +33,7 @@ extension SimulationScenario {
 }
 
 extension SimulatedCluster {
-    /// Seconds in which a workload of several pods had none.
+    /// The total seconds in which workloads with several replicas had no ready pod.
     var outageSeconds: Double {
         outages.filter { input.replicas[$0.key] > 1 }.values.joined()
             .reduce(0) { $0 + $1.upperBound.since($1.lowerBound) / .seconds(1) }

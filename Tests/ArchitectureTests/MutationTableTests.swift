@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `make mutations` runs seldom, so its table is kept up to date here.
+/// Checks that the table of `make mutations` still matches the sources, because that target runs rarely.
 struct MutationTableTests {
     @Test func `each mutated condition occurs exactly once in its file`() throws {
         let table = try Project.text(of: "scripts/mutations.txt")

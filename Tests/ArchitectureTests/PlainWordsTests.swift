@@ -2,9 +2,9 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The documentation is for readers whose first language is another.
+/// Checks that the documentation is easy to read for non-native speakers of English.
 struct PlainWordsTests {
-    /// `architecture.md` speaks of the code, in the words of the code.
+    /// All pages except `architecture.md`, which uses the terms of the code.
     private static func pages() throws -> [MarkdownPage] {
         try MarkdownPage.all().filter { $0.path != "docs/architecture.md" }
     }

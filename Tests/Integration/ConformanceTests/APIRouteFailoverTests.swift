@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 extension Conformance {
-    /// The way to the API breaks under a drain, and another one leads on.
+    /// Checks that a drain continues over another route when its route to the API server fails.
     @Suite(.resetsLab) struct APIRouteFailoverTests {
         @Test func `a drain continues with another API server when the first one is killed`() async throws {
             let lab = try LabCluster.required()
@@ -45,7 +45,7 @@ extension Conformance {
 }
 
 extension LabCluster {
-    /// A second kube-apiserver on the same etcd, which answers when this returns.
+    /// Starts a second kube-apiserver on the same etcd, and waits until it is ready.
     fileprivate func startAnotherAPIServer(port: Int) async throws -> pid_t {
         let process = try await LabProcess.named("kube-apiserver").start(replacing: "\(self.port)", with: "\(port)")
         let ready =
@@ -56,7 +56,7 @@ extension LabCluster {
         return process
     }
 
-    /// Ends the nodes' sshd with all its connections, and starts it anew.
+    /// Kills the sshd of the nodes with all its connections, and starts it again.
     fileprivate func restartSSHServer() async throws {
         let configuration = path("sshd_config")
         for process in try LabProcess.sshServer(configuration) { process.signal(SIGKILL) }

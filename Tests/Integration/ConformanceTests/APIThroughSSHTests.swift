@@ -2,9 +2,10 @@ import Foundation
 import Testing
 
 extension Conformance {
-    /// The API behind a jump host and a control-plane node, seen from a machine that reaches nothing but the jump host.
+    /// Runs Evenkeel on a machine that can reach only a jump host. The API server is behind the jump host and a control
+    /// plane node.
     @Suite(.resetsLab) struct APIThroughSSHTests {
-        /// The operator's machine.
+        /// The user's machine: a network namespace that can reach only the jump host.
         private struct IsolatedMachine {
             let lab: LabCluster
             let scratch: TestTempFolder
@@ -40,7 +41,7 @@ extension Conformance {
                 try await run(executable, arguments + ["--config", scratch.path("evenkeel.yaml")])
             }
 
-            /// The files here that hold any line of the administrator's credentials.
+            /// Returns the files in the test folder that contain the administrator's client key.
             func copiesOfCredentials() throws -> [String] {
                 let kubeconfig = try String(contentsOfFile: lab.kubeconfig("admin"), encoding: .utf8)
                 let secrets = kubeconfig.split(separator: "\n").filter { $0.contains("client-key-data") }

@@ -3,7 +3,7 @@ import NIOHTTP1
 import Synchronization
 import TestSupport
 
-/// A server that the lab's API server asks before each eviction.
+/// An admission webhook that the lab's API server calls before each eviction.
 final class AdmissionWebhook: Sendable {
     struct EvictionDenial: Sendable {
         var code: Int
@@ -12,7 +12,7 @@ final class AdmissionWebhook: Sendable {
 
     fileprivate static let resource = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
 
-    /// Nil where the pod of that name may leave.
+    /// Decides about the eviction of a pod. Returns nil to allow it.
     private let judge: @Sendable (_ pod: String) -> EvictionDenial?
     private let refusals = Mutex<Set<String>>([])
 
@@ -21,7 +21,7 @@ final class AdmissionWebhook: Sendable {
     /// Names of the pods whose eviction was refused.
     var refused: Set<String> { refusals.withLock { $0 } }
 
-    /// Asks `judge` about every pod that is to be evicted while `body` runs.
+    /// Registers the webhook while `body` runs. The closure `judge` decides about each eviction.
     static func with(
         on lab: LabCluster,
         judge: @escaping @Sendable (_ pod: String) -> EvictionDenial?,
@@ -56,7 +56,7 @@ final class AdmissionWebhook: Sendable {
             """
     }
 
-    /// The answer to a review of `admission.k8s.io/v1`.
+    /// Returns the response to an `AdmissionReview` of `admission.k8s.io/v1`.
     private func answer(to review: String) -> String {
         let request = JSONObject(text: review)?.object("request") ?? JSONObject([:])
         let pod = request.string("name") ?? ""
@@ -71,7 +71,7 @@ final class AdmissionWebhook: Sendable {
 }
 
 extension LabCluster {
-    /// Whether or not there is one.
+    /// Removes the webhook configuration, if it exists.
     func removeWebhook() async {
         try? await remove("\(AdmissionWebhook.resource)/guard")
     }

@@ -1,43 +1,43 @@
 import Foundation
 
-/// What the API server wrote down of one user's requests.
+/// Reads the requests of a user from the audit log of the API server.
 struct AuditLog: Sendable {
     struct AuditedRequest: Hashable, Sendable {
         let id: String
         let verb: String
-        /// As `pods/eviction`.
+        /// The resource and subresource, such as `pods/eviction`.
         let resource: String
-        /// `NAMESPACE/NAME`.
+        /// The object, as `NAMESPACE/NAME`.
         let object: String
         let code: Int
 
         var isWrite: Bool { !["get", "list", "watch"].contains(verb) }
     }
 
-    /// Whose kubeconfig a client has.
+    /// The lab user that a client authenticates as.
     enum User: String, Sendable {
-        /// `kubeconfig-admin-token`.
+        /// The user of `kubeconfig-admin-token`.
         case token = "lab-token"
-        /// `kubeconfig-peer`.
+        /// The user of `kubeconfig-peer`.
         case peer = "lab-peer"
     }
 
     private let file: URL
     private let start: UInt64
 
-    /// From now on.
+    /// Starts at the current end of the log.
     init(_ lab: LabCluster) {
         file = lab.folder.appendingPathComponent("logs/audit.log")
         let handle = try? FileHandle(forReadingFrom: file)
         start = (try? handle?.seekToEnd()) ?? 0
     }
 
-    /// Every request once, also one that is answered at length.
+    /// Returns each request of the user once, even if the log has several entries for it.
     func requests(of user: User) throws -> [AuditedRequest] {
         try requests { $0.contains("\"username\":\"\(user.rawValue)\"") }
     }
 
-    /// Pods that somebody else has deleted; kubelets, which take away what has ended, apart.
+    /// Returns the pods that other users deleted. Ignores kubelets, which only remove terminated pods.
     private func deletions(but user: User) throws -> [String] {
         try requests { line in
             line.contains("\"verb\":\"delete\"") && !line.contains("\"username\":\"\(user.rawValue)\"")
@@ -52,7 +52,7 @@ struct AuditLog: Sendable {
         let text = String(decoding: try handle.readToEnd() ?? Data(), as: UTF8.self)
         var requests: [String: AuditedRequest] = [:]
         var order: [String] = []
-        // A server that was killed leaves half a line behind.
+        // Skip invalid lines: a killed API server leaves a partial line.
         for line in text.split(separator: "\n") where isMeant(line) {
             guard let entry = JSONObject(text: line), let id = entry.string("auditID") else { continue }
             let object = entry.object("objectRef")
@@ -71,7 +71,7 @@ struct AuditLog: Sendable {
         return order.compactMap { requests[$0] }
     }
 
-    /// What is wrong with a user's evictions, and with deletions beside them.
+    /// Returns the user's evictions that violated a PDB, and the pod deletions that bypassed eviction.
     func violations(of user: User, in seen: ClusterRecording) throws -> [String] {
         let requests = try requests(of: user)
         let evicted = requests.filter { $0.resource == "pods/eviction" && $0.code == 201 }.map(\.object)

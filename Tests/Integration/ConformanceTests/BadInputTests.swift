@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 extension Conformance {
-    /// What cannot work is said in one line, and leaves the cluster as it was.
+    /// Checks that a bad kubeconfig causes a one-line error and leaves the cluster unchanged.
     @Suite(.resetsLab) struct BadInputTests {
         enum BrokenKubeconfig: String, CaseIterable, Sendable {
             case missing
@@ -13,7 +13,7 @@ extension Conformance {
             case unknownToken
             case powerlessUser
 
-            /// Writes it under a name that gives no hint of what is wrong with it.
+            /// Writes the kubeconfig under a neutral file name, so that the name cannot match a clue.
             func write(for lab: LabCluster, in scratch: TestTempFolder) throws -> String {
                 switch self {
                 case .missing: scratch.path("no-such-file")
@@ -26,7 +26,7 @@ extension Conformance {
                 }
             }
 
-            /// Of these, the line must hold one: what the operator would look for.
+            /// Words that help the user find the cause. The error line must contain at least one.
             var clues: [String] {
                 switch self {
                 case .missing: ["no-such-file"]
@@ -118,7 +118,7 @@ extension Conformance {
             #expect(lines.count == 1, "\(result.errors)")
             let line = result.errors.lowercased()
             #expect(kubeconfig.clues.contains { line.contains($0) }, "\(result.errors)")
-            // Names of Swift's types are for developers.
+            // The message must not contain Swift type names.
             #expect(!line.contains("error("), "\(result.errors)")
         }
     }

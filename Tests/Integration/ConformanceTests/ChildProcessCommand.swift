@@ -1,7 +1,7 @@
 import Foundation
 import Synchronization
 
-/// A child process that is waited for.
+/// Runs a child process and waits for its exit.
 struct ChildProcessCommand: Sendable {
     struct Result: Sendable {
         let status: Int32
@@ -9,13 +9,14 @@ struct ChildProcessCommand: Sendable {
         let errors: String
     }
 
-    /// Held while a child and its pipes are made. Foundation notices a child's end by a socket that only the child holds;
-    /// another one born at the same moment may inherit it, and the first would seem to run as long as the second.
+    /// Locked while a child process and its pipes are created. Foundation detects the exit of a child through a socket
+    /// that only this child should hold. A child created at the same time could inherit the socket and delay the
+    /// detection.
     static let launchLock = Mutex(())
 
     let executable: String
     let arguments: [String]
-    /// Added to the test's own environment.
+    /// Variables that are added to the environment of the test process.
     var environment: [String: String] = [:]
 
     init(_ executable: String, _ arguments: [String], environment: [String: String] = [:]) {
@@ -24,7 +25,7 @@ struct ChildProcessCommand: Sendable {
         self.environment = environment
     }
 
-    /// Runs it to its end, or to the test's. Output goes through files, which never fill up as pipes do.
+    /// Runs the process until it exits or the test is cancelled. Output goes to files, because pipes can fill up.
     func run() async throws -> Result {
         try await TestTempFolder.with { scratch in
             let output = try scratch.create("out")
@@ -38,7 +39,7 @@ struct ChildProcessCommand: Sendable {
                     process.terminationHandler = { continuation.resume(returning: $0.terminationStatus) }
                     do {
                         try Self.launchLock.withLock { _ in try process.run() }
-                        // What was cancelled before there was a process.
+                        // The task may have been cancelled before the process existed.
                         if Task.isCancelled { kill(process.processIdentifier, SIGKILL) }
                     } catch {
                         process.terminationHandler = nil
@@ -46,14 +47,14 @@ struct ChildProcessCommand: Sendable {
                     }
                 }
             } onCancel: {
-                // A test whose time is over must not wait for a child that waits for ever.
+                // Kill the child, so that a test that timed out does not wait forever.
                 if process.processIdentifier > 0 { kill(process.processIdentifier, SIGKILL) }
             }
             return Result(status: status, output: try scratch.text("out"), errors: try scratch.text("err"))
         }
     }
 
-    /// The process, not started; a bare name is looked up as a shell does.
+    /// Returns the configured process without starting it. A name without a slash is searched on the `PATH`.
     func prepared() -> Process {
         let process = Process()
         let isPath = executable.contains("/")
@@ -64,7 +65,7 @@ struct ChildProcessCommand: Sendable {
     }
 }
 
-/// A folder for one test, removed afterwards.
+/// A temporary folder for one test, removed afterwards.
 struct TestTempFolder: Sendable {
     let folder: URL
 
@@ -81,7 +82,7 @@ struct TestTempFolder: Sendable {
         try String(contentsOf: folder.appendingPathComponent(name), encoding: .utf8)
     }
 
-    /// Writes a file and answers its path.
+    /// Writes a file and returns its path.
     @discardableResult func write(_ name: String, _ text: String) throws -> String {
         try Data(text.utf8).write(to: folder.appendingPathComponent(name))
         return path(name)

@@ -1,26 +1,26 @@
-/// Everything seen of a cluster over a time, and what follows from it for those who use the workloads.
+/// The recorded changes of a cluster over a period, and the workload availability computed from them.
 struct ClusterRecording: Sendable {
     enum Event: Sendable {
         case pod(ObservedPod)
         case podGone(uid: String)
         case node(ObservedNode)
         case budget(ObservedPDB)
-        /// What a workload asks for.
+        /// The desired replica count of a workload.
         case replicas(String, Int)
     }
 
     struct TimedEvent: Sendable {
         let time: ContinuousClock.Instant
-        /// The cluster's own order of what happened.
+        /// The resource version, which gives the order of events in the cluster.
         let revision: Int
         let event: Event
     }
 
-    /// When a pod stops to serve.
+    /// Defines when a pod no longer counts as available.
     enum AvailabilityRule: Sendable {
-        /// With its object, or as soon as it says that it is not ready.
+        /// The pod counts until it is not Ready or its object is gone.
         case untilGone
-        /// From its deletion on, as the disruption controller counts.
+        /// The pod counts until its deletion starts, as in the disruption controller.
         case untilTerminating
 
         func counts(_ pod: ObservedPod) -> Bool {
@@ -31,7 +31,7 @@ struct ClusterRecording: Sendable {
         }
     }
 
-    /// A moment at which fewer pods were healthy than a budget demands.
+    /// A state in which fewer pods were healthy than a PDB requires.
     struct PDBViolation: Hashable, Sendable {
         let budget: String
         let healthy: Int
@@ -41,15 +41,15 @@ struct ClusterRecording: Sendable {
     let start: ContinuousClock.Instant
     let pods: [ObservedPod]
     let nodes: [ObservedNode]
-    /// What workloads ask for, by `NAMESPACE/NAME`.
+    /// The desired replicas of each workload, by `NAMESPACE/NAME`.
     let replicas: [String: Int]
     let budgets: [ObservedPDB]
     private(set) var events: [TimedEvent] = []
     /// The pods as last seen, by their UID.
     private(set) var lastPods: [String: ObservedPod]
-    /// What each gap in the watches was; what went on during it is unknown.
+    /// A description of each watch gap. Changes during a gap are unknown.
     private(set) var interruptions: [String] = []
-    /// The revisions that no watch has shown.
+    /// The ranges of resource versions that the watches missed.
     private(set) var gaps: [ClosedRange<Int>] = []
 
     init(
@@ -79,14 +79,14 @@ struct ClusterRecording: Sendable {
 }
 
 extension ClusterRecording {
-    /// How many pods of a workload served, from each change on.
+    /// Returns the number of available pods of a workload after each change.
     func serving(_ workload: String, _ rule: AvailabilityRule) -> [(time: ContinuousClock.Instant, count: Int)] {
         podStates().map { state in
             (state.time, state.pods.values.count { $0.workload == workload && rule.counts($0) })
         }
     }
 
-    /// How long fewer than `wanted` pods of a workload served, until `end`.
+    /// Returns the total time until `end` in which a workload had fewer than `wanted` available pods.
     func time(
         _ workload: String,
         below wanted: Int,
@@ -98,7 +98,7 @@ extension ClusterRecording {
         return zip(steps, ends).filter { $0.0.count < wanted }.reduce(.zero) { $0 + ($1.0.time.duration(to: $1.1)) }
     }
 
-    /// The workloads of which pods are missing, and how many are ready; more than are wanted are no fault.
+    /// Describes each workload that has fewer ready pods than replicas.
     var degradedWorkloads: [String] {
         replicas.sorted { $0.key < $1.key }.compactMap { workload, wanted in
             let ready = lastPods.values.count { $0.workload == workload && $0.ready && !$0.terminating }
@@ -106,13 +106,13 @@ extension ClusterRecording {
         }
     }
 
-    /// The demand of a workload's budget in pods; nil where it has none.
+    /// Returns how many healthy pods the workload's PDB requires. Nil if it has no PDB.
     func desired(_ workload: String) -> Int? {
         guard let replicas = replicas[workload] else { return nil }
         return budgets.filter { $0.workload == workload }.map { $0.desiredHealthy(replicas: replicas) }.max()
     }
 
-    /// Every change after which a budget was broken.
+    /// All recorded states in which a PDB was violated.
     var violations: [PDBViolation] {
         budgets.sorted { $0.name < $1.name }.flatMap { budget in
             guard let replicas = replicas[budget.workload] else { return [PDBViolation]() }
@@ -122,7 +122,7 @@ extension ClusterRecording {
         }
     }
 
-    /// The turns of a node between schedulable and cordoned, the first one as it was found.
+    /// Returns the successive cordon states of a node, starting with the initial state.
     func cordons(of node: String) -> [Bool] {
         let later = events.compactMap { moment in
             if case .node(let fact) = moment.event { fact } else { nil }
@@ -132,7 +132,7 @@ extension ClusterRecording {
         }
     }
 
-    /// The most nodes that were cordoned at the same time.
+    /// The maximum number of nodes that were cordoned at the same time.
     var maxCordoned: Int {
         var cordoned = Set(nodes.filter(\.cordoned).map(\.name))
         var most = cordoned.count
@@ -143,14 +143,14 @@ extension ClusterRecording {
         return most
     }
 
-    /// The UIDs of the pods that were told to go.
+    /// The UIDs of the pods that were seen terminating.
     var ended: Set<String> {
         var ended: Set<String> = []
         for case .pod(let pod) in events.map(\.event) where pod.terminating { ended.insert(pod.uid) }
         return ended
     }
 
-    /// The state after each change of a pod. A list of pods that was read at once is one state, not many.
+    /// Returns the initial state of all pods, and the state after each pod change.
     private func podStates() -> [(time: ContinuousClock.Instant, pods: [String: ObservedPod])] {
         var pods = Dictionary(uniqueKeysWithValues: pods.map { ($0.uid, $0) })
         var states = [(start, pods)]

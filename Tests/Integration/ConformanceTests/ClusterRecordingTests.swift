@@ -1,6 +1,6 @@
 import Testing
 
-/// What the observer concludes, from changes at given times; needs no cluster.
+/// Tests the results that `ClusterRecording` computes from prepared events. Needs no cluster.
 struct ClusterRecordingTests {
     private let start = ContinuousClock.now
 

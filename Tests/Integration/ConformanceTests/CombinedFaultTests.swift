@@ -3,9 +3,9 @@ import Synchronization
 import Testing
 
 extension Conformance {
-    /// The main job, with all that can come in its way in one night.
+    /// Tests one maintenance run with several faults in sequence.
     @Suite(.resetsLab) struct CombinedFaultTests {
-        /// As a user whose rights come from RBAC: an API server that starts refuses it for a moment.
+        /// A user who gets its rights from RBAC. A starting API server briefly rejects such a user.
         private static let user = "powerless"
 
         @Test func `a run survives a kill, a takeover, an external uncordon and an API server restart`() async throws {
@@ -17,7 +17,7 @@ extension Conformance {
                     let killed = try await run.begin(state: "a", with: Self.user) { $0.contains(": drained") }
                     try #require(killed.wasKilled, "\(killed.errors)")
 
-                    // The first machine stands still after its first node, and lives.
+                    // Pause the first machine after its first node, without killing it.
                     let paused = Mutex<LabProcess?>(nil)
                     async let first = run.resume(state: "a", with: Self.user) { line in
                         guard line.contains("back in service"), paused.withLock({ $0 == nil }) else { return false }
@@ -46,7 +46,7 @@ extension Conformance {
             }
         }
 
-        /// A colleague uncordons whichever node the second machine takes out first.
+        /// Acts as another user who uncordons the first node that the second machine cordons.
         private func uncordonFirstNode(on lab: LabCluster) async throws {
             let before = Set(try await lab.cordonedNodes())
             var out: String?

@@ -2,9 +2,9 @@ import Foundation
 import Testing
 
 extension Conformance {
-    /// Colleagues who work on the same cluster while a campaign is on its way.
+    /// Checks a run while another user changes nodes of the same cluster.
     @Suite(.resetsLab) struct ConcurrentUserTests {
-        /// Each has another one of its zone and pool, so that its pods find a place whoever else is gone.
+        /// Each of these nodes has another node in its zone and pool, so its pods can always be scheduled.
         private static let nodes = ["node-4", "node-5", "node-6"]
 
         @Test func `a pending node that another user cordons is skipped, reported and stays cordoned`() async throws {
@@ -25,7 +25,8 @@ extension Conformance {
             async throws
         {
             let lab = try LabCluster.required()
-            // Without the node, four pods that bear no other beside them would need all that are left, and none could go.
+            // Scale down first. After the deletion, four pods with anti-affinity would need all remaining nodes, and no
+            // node could drain.
             let apart = "/apis/apps/v1/namespaces/rules/deployments/apart/scale"
             try await lab.patch(apart, #"{"spec":{"replicas":3}}"#)
             try await TestTempFolder.with { scratch in
@@ -42,7 +43,7 @@ extension Conformance {
             try await lab.patch(apart, #"{"spec":{"replicas":4}}"#)
         }
 
-        /// One that has not left service when the first one has.
+        /// Waits for the first cordon, and returns a node that is not cordoned yet.
         private func laterNode(_ lab: LabCluster) async throws -> String {
             var cordoned: [String] = []
             try await lab.until("the campaign has begun") { lab in

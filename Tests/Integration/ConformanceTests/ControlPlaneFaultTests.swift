@@ -2,8 +2,8 @@ import Foundation
 import Testing
 
 extension Conformance {
-    /// What goes wrong in a control plane while a node is drained: no budget breaks, nothing is forgotten, and each ends in
-    /// the state that `docs/nodes.md` describes.
+    /// Injects control plane faults during a drain. No PDB may be violated, and each drain must end as `docs/nodes.md`
+    /// describes.
     @Suite(.resetsLab) struct ControlPlaneFaultTests {
         @Test(arguments: [("etcd", 40), ("kube-controller-manager", 20), ("kube-scheduler", 10)])
         func `a paused control plane component delays a drain but violates no PDB`(
@@ -17,9 +17,10 @@ extension Conformance {
             let outcome = try await DrainWithInjectedFault(of: "node-2", on: lab).run { _ in
                 try await process.whileStopped { try await ContinuousClock().sleep(for: .seconds(seconds)) }
             }
-            // While etcd stands still kubelets cannot report, and their pods count as not ready: that is no eviction's doing.
+            // While etcd is paused, kubelets cannot report and their pods become unready. This must not be blamed on an
+            // eviction.
             #expect(outcome.violations.isEmpty)
-            // Done, or given up in good order with the node given back.
+            // The drain either finished, or gave up and uncordoned the node.
             let (status, errors) = (outcome.result.status, outcome.result.errors)
             #expect(status == 0 && outcome.isCordoned || status == 4 && !outcome.isCordoned, "\(errors)")
         }
@@ -42,7 +43,7 @@ extension Conformance {
             let outcome = try await DrainWithInjectedFault(of: "node-5", on: lab).run { _ in
                 try await lab.patch(LabCluster.lease, #"{"spec":{"holderIdentity":"run-thief"}}"#)
             }
-            // A drain that had nothing more to write may have ended before it knew.
+            // A drain with no writes left may finish before it notices the loss of the Lease.
             #expect(outcome.result.status == 1 || outcome.result.status == 0)
             if outcome.result.status == 1 {
                 #expect(outcome.result.errors.contains("run-thief"), "\(outcome.result.errors)")
@@ -71,7 +72,7 @@ extension Conformance {
             #expect(outcome.violations.isEmpty)
         }
 
-        /// One field of a budget as JSON.
+        /// Returns one field of a PDB spec as JSON.
         private static func field(_ name: String, of spec: JSONObject) -> String {
             if let count = spec.integer(name) { return "\"\(name)\":\(count)" }
             return "\"\(name)\":" + (spec.string(name).map { "\"\($0)\"" } ?? "null")
@@ -110,7 +111,7 @@ extension Conformance {
             #expect(try await lab.evictablePods(on: "node-3").isEmpty)
         }
 
-        /// The run's picture of the cluster stays as it was, while others move pods and workloads.
+        /// The drain's watch is frozen while another client deletes pods.
         @Test func `a drain with a temporarily stale watch violates no PDB and succeeds`() async throws {
             let lab = try LabCluster.required()
             let outcome = try await DrainWithInjectedFault(of: "node-6", on: lab).run { relay in
@@ -144,11 +145,11 @@ extension Conformance {
     }
 }
 
-/// A drain of one node through a relay, with harm done once the node is cordoned.
+/// Drains one node through a relay, and injects a fault once the node is cordoned.
 struct DrainWithInjectedFault {
     struct FaultDrainOutcome {
         let result: ChildProcessCommand.Result
-        /// Evictions that a budget did not allow, and deletions beside them.
+        /// Evictions that a PDB did not allow, and deletions that bypassed eviction.
         let violations: [String]
         let isCordoned: Bool
     }
@@ -158,7 +159,8 @@ struct DrainWithInjectedFault {
     private let timeout: String
     private let way: @Sendable (TestTempFolder, InterruptibleTCPRelay) throws -> [String]
 
-    /// - Parameter way: the options by which the API is reached; by default a kubeconfig that leads through the relay.
+    /// - Parameter way: returns the options for API access. The default is a kubeconfig that connects through the
+    ///   relay.
     init(
         of node: String,
         on lab: LabCluster,
@@ -169,7 +171,7 @@ struct DrainWithInjectedFault {
         self.way = way ?? { ["--kubeconfig", try lab.kubeconfig("admin-token", through: $1, in: $0)] }
     }
 
-    /// - Parameter whole: whether all workloads must be whole again in the end.
+    /// - Parameter whole: true to wait until all workloads have all their pods ready again.
     func run(
         whole: Bool = true,
         _ injectFault: (InterruptibleTCPRelay) async throws -> Void
@@ -199,7 +201,7 @@ struct DrainWithInjectedFault {
 }
 
 extension LabCluster {
-    /// Pods of the node that a drain moves, with their places as `shop/pods/web-1`.
+    /// Returns the evictable pods of a node, each with its API path such as `shop/pods/web-1`.
     func evictablePods(on node: String) async throws -> [(name: String, place: String)] {
         let pods = try await request("GET", "/api/v1/pods?fieldSelector=spec.nodeName%3D\(node)").objects("items")
         return pods.filter { pod in
@@ -213,7 +215,7 @@ extension LabCluster {
         }
     }
 
-    /// Writes a node's Ready condition, as the node controller does for a kubelet that is silent.
+    /// Sets a node's Ready condition, as the node controller does when a kubelet stops reporting.
     func patchReady(_ node: String, _ status: String) async throws {
         let body = """
             {"status":{"conditions":[{"type":"Ready","status":"\(status)","reason":"NodeStatusUnknown",\

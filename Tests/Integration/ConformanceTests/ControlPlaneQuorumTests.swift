@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 extension Conformance {
-    /// A control plane of three nodes, each with a member of etcd, which the API server itself depends on.
+    /// Uses a control plane of three nodes, each with a member of the etcd that the API server uses.
     @Suite(.enabled(if: LabCluster.hasQuorum, "start the lab with --members 3"), .resetsLab)
     struct ControlPlaneQuorumTests {
         private static let nodes = ["node-1", "node-2", "node-3"]
@@ -15,12 +15,12 @@ extension Conformance {
             try await TestTempFolder.with { scratch in
                 let run = try await KillableRun(lab, Self.nodes, scratch)
                 member.signal(SIGKILL)
-                // It waits with its first node, for as long as it takes, and is killed in the middle of that.
+                // The run waits without a time limit before its first node, and is killed while waiting.
                 let halted = try await run.begin(state: "a", killing: .seconds(5)) { line in
                     line.contains("etcd does not answer on node-3")
                 }
                 #expect(halted.wasKilled, "\(halted.errors)")
-                // The third member's own node may leave: it takes nobody's vote along.
+                // The node of the failed member may be cordoned, because that does not reduce the number of votes.
                 #expect(try await lab.cordonedNodes().allSatisfy { $0 == "node-3" })
                 try await member.startAgain(after: .zero)
                 let end = try await run.resume(state: "a")

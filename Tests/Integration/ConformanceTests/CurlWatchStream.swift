@@ -1,9 +1,9 @@
 import Foundation
 import Synchronization
 
-/// A watch of the API, read by `curl` in a process of its own.
+/// A watch request to the API server, run by a separate `curl` process.
 struct CurlWatchStream: ~Copyable {
-    /// A piece of the answer, and when it came: the moment is taken before anything else is done with it.
+    /// A chunk of the response with its arrival time. The time is taken before any processing.
     struct TimedChunk: Sendable {
         let data: Data
         let arrived: ContinuousClock.Instant
@@ -16,7 +16,7 @@ struct CurlWatchStream: ~Copyable {
         let (pieces, continuation) = AsyncStream.makeStream(of: TimedChunk.self)
         let process = ChildProcessCommand("curl", lab.curl("GET", resource)).prepared()
         process.standardInput = FileHandle.nullDevice
-        // Whoever reads the tests' output waits for all who could still write to it.
+        // Do not inherit standard error: a reader of the test output would wait until this process ends.
         process.standardError = FileHandle.nullDevice
         let pipe = try ChildProcessCommand.launchLock.withLock { _ in
             let pipe = Pipe()
@@ -38,11 +38,11 @@ struct CurlWatchStream: ~Copyable {
         self.process = process
     }
 
-    /// SIGKILL, since children of a thread that blocks SIGTERM, as the tests' threads do, block it too.
+    /// Uses SIGKILL, because the test threads block SIGTERM and child processes inherit that.
     deinit { kill(process.processIdentifier, SIGKILL) }
 }
 
-/// Cuts the pieces of a stream into lines.
+/// Splits the chunks of a byte stream into lines.
 struct ChunkedLineSplitter {
     private var rest = Data()
 

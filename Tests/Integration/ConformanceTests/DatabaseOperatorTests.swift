@@ -2,7 +2,8 @@ import Foundation
 import Testing
 
 extension Conformance {
-    /// An operator of databases, which keeps the eviction of a primary at zero and hands its role over once the node is cordoned.
+    /// Simulates a database operator. Its PDB blocks the eviction of the primary, and it switches over once the node is
+    /// cordoned.
     @Suite(.resetsLab) struct DatabaseOperatorTests {
         private static let namespace = "random-operator"
         private static let pods = "/api/v1/namespaces/\(namespace)/pods"

@@ -1,7 +1,7 @@
 import Testing
 
 extension Conformance {
-    /// `evenkeel doctor` on a control plane with a real etcd and machines to log in to.
+    /// Runs `evenkeel doctor` against a control plane with a real etcd and SSH servers.
     @Suite(.resetsLab) struct DoctorTests {
         @Test func `doctor finds etcd healthy and checks every machine`() async throws {
             let lab = try LabCluster.required()
@@ -10,7 +10,7 @@ extension Conformance {
                 let result = try await EvenkeelExecutable().run(["doctor", "--ssh", "--output", "json"] + options)
                 let json = try #require(JSONObject(text: result.output), "\(result.errors)")
                 let checks = json.objects("findings").compactMap { $0.string("check") }
-                // How full this machine's disks are, and what its clients use, is not the lab's.
+                // Other findings, such as disk usage, depend on the host machine and are ignored.
                 #expect(
                     !checks.contains { $0.hasPrefix("etcd") || $0 == "not-looked-at" || $0 == "clock" },
                     "\(result.output)"

@@ -2,10 +2,10 @@ import Foundation
 import Testing
 
 extension Conformance {
-    /// A node with 100 pods under 20 budgets, drained by `evenkeel drain` and by `kubectl drain` on the same cluster.
+    /// Compares `evenkeel drain` with `kubectl drain` on a node with 100 pods and 20 PDBs.
     @Suite(.resetsLab, .enabled(if: KubectlComparison.isEnabled, "set EVENKEEL_SOAK, and install kubectl"))
     struct DrainComparisonTests {
-        /// Takes only pods that tolerate its taint, so that few others are in the way.
+        /// This node has a taint, so few other pods run on it.
         private static let node = "node-8"
         private static let apps = 20
         private static let replicas = 5
@@ -31,7 +31,7 @@ extension Conformance {
             #expect(ours.requests < theirs.requests)
         }
 
-        /// Fills the node, drains it, and empties the cluster of it all again.
+        /// Fills the node with pods, drains it with `command`, and then deletes the namespace.
         private func drain(
             on lab: LabCluster,
             _ user: AuditLog.User,

@@ -1,11 +1,11 @@
 import Foundation
 import Testing
 
-/// The built command, called as an operator calls it.
+/// Runs the built `evenkeel` executable as a user would.
 struct EvenkeelExecutable: Sendable {
     let executable: String
 
-    /// The one that `EVENKEEL_BINARY` names, else the one built beside these tests.
+    /// Uses the executable in `EVENKEEL_BINARY`, or else the one in the folder of the test binary.
     init() throws {
         let given = ProcessInfo.processInfo.environment["EVENKEEL_BINARY"]
         let tests = URL(fileURLWithPath: "/proc/self/exe").resolvingSymlinksInPath()
@@ -16,12 +16,12 @@ struct EvenkeelExecutable: Sendable {
         )
     }
 
-    /// Runs it; the caller's own configuration is out of reach.
+    /// Runs `evenkeel` without access to the current user's configuration.
     func run(_ arguments: String...) async throws -> ChildProcessCommand.Result { try await run(arguments) }
 
     func run(_ arguments: [String]) async throws -> ChildProcessCommand.Result { try await command(arguments).run() }
 
-    /// The last run that is recorded in the folder `state`.
+    /// Returns the JSON report of the last run in the state folder `state`.
     func report(in state: String) async throws -> JSONObject {
         let result = try await run("report", "--state-dir", state, "--output", "json")
         try #require(result.status == 0, "report: \(result.errors)")
@@ -35,7 +35,7 @@ struct EvenkeelExecutable: Sendable {
 }
 
 extension LabCluster {
-    /// Writes the site settings that reach the lab's nodes, and answers the file's path.
+    /// Writes the settings for SSH access to the lab's nodes, and returns the file's path.
     func writeSettings(in scratch: TestTempFolder) throws -> String {
         let hosts = nodes.compactMap { node in
             addresses[node].map { "- match: {name: \(node)}\n  ssh: {host: \($0)}" }
@@ -57,7 +57,7 @@ extension LabCluster {
         )
     }
 
-    /// Writes a playbook that leaves one line for each service of a node in `marks`.
+    /// Writes a playbook that appends one line to a file in `marks` each time a node is maintained.
     func writePlaybook(in scratch: TestTempFolder, marks: String) throws -> String {
         try scratch.write(
             "service.yaml",
@@ -77,7 +77,7 @@ extension LabCluster {
         )
     }
 
-    /// Everything in the cluster that a campaign could change, as text; heartbeats leave it as it is.
+    /// Returns everything in the cluster that a run could change, as text. Heartbeats do not affect the result.
     func fingerprint() async throws -> [String] {
         var lines: [String] = []
         for node in try await request("GET", "/api/v1/nodes").objects("items") {

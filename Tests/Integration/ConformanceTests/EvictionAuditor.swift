@@ -1,27 +1,27 @@
-/// Holds one client's evictions against the budgets as they stood when each was granted. The cluster's revisions give the
-/// order, so that no clock and no delay of a watch matters.
+/// Checks each eviction of one client against the PDBs at the time of the eviction. Events are ordered by resource
+/// version, so clocks and watch delays do not matter.
 struct EvictionAuditor {
     private(set) var violations: [String] = []
-    /// How many evictions were looked at.
+    /// The number of evictions that were checked.
     private(set) var checkedCount = 0
 
-    /// Grants that are still to be met with a pod's end.
+    /// For each pod, the number of granted evictions that are not yet matched with a termination.
     private var evicted: [String: Int]
-    /// Ends of pods that no budget granted: the client's fault, or another's deed.
+    /// Pod terminations that no PDB granted. Either the client or another user caused them.
     private var ungranted: [(pod: String, budget: String, revision: Int)] = []
     private let gaps: [ClosedRange<Int>]
     private var pods: [String: ObservedPod]
     private var budgets: [String: ObservedPDB]
     private var replicas: [String: Int]
-    /// What a budget still allowed just before it granted a pod's eviction.
+    /// The `disruptionsAllowed` just before each granted eviction, by PDB and pod.
     private var grants: [String: [String: Int]] = [:]
-    /// Workloads that lost pods by other hands, which the budgets' controller has not counted yet: until then the API
-    /// server grants by old numbers.
+    /// Workloads that lost pods for other reasons, which the disruption controller has not counted yet. Until it has,
+    /// the API server grants evictions by outdated numbers.
     private var uncounted: Set<String> = []
 
     /// - Parameters:
-    ///   - evicted: `NAMESPACE/NAME` of the pod of each eviction that the client was granted.
-    ///   - deleted: those of pods that others have deleted.
+    ///   - evicted: the pod of each eviction that the client was granted, as `NAMESPACE/NAME`.
+    ///   - deleted: the pods that other users deleted.
     init(_ seen: ClusterRecording, evicted: [String], deleted: [String] = []) {
         self.evicted = evicted.reduce(into: [:]) { $0[$1, default: 0] += 1 }
         gaps = seen.gaps
@@ -32,7 +32,7 @@ struct EvictionAuditor {
             ($0.element.revision, $0.offset) < ($1.element.revision, $1.offset)
         }
         for moment in ordered.map(\.element) { apply(moment.event, at: moment.revision) }
-        // A StatefulSet's pods have their names again and again, and others may end them too.
+        // StatefulSet pods reuse their names, and other users may delete them too, so count the deletions by name.
         var deleted = deleted.reduce(into: [:]) { $0[$1, default: 0] += 1 }
         for end in ungranted {
             if deleted[end.pod, default: 0] > 0 {
@@ -78,7 +78,7 @@ struct EvictionAuditor {
         pods.values.count { $0.workload == workload && $0.ready && !$0.terminating }
     }
 
-    /// Whether the pod's budgets granted its end.
+    /// Checks one termination, and returns true if the pod's PDBs granted it.
     private mutating func checkTermination(_ pod: ObservedPod, at revision: Int) -> Bool {
         if gaps.contains(where: { $0.contains(revision) }) { return true }
         checkedCount += 1
@@ -88,7 +88,7 @@ struct EvictionAuditor {
                 return false
             }
             if uncounted.contains(pod.workload) { continue }
-            // A rule that the controller does not know yet binds nobody.
+            // A PDB change that the controller has not seen yet does not apply.
             let rule = replicas[pod.workload].map { budget.desiredHealthy(replicas: $0) } ?? 0
             let desired = min(rule, budget.ledger.desired)
             let left = healthy(pod.workload)

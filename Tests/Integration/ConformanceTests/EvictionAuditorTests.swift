@@ -1,6 +1,6 @@
 import Testing
 
-/// What the judge concludes, from changes in the cluster's own order; needs no cluster.
+/// Tests `EvictionAuditor` with prepared events. Needs no cluster.
 struct EvictionAuditorTests {
     private typealias PDBStatus = ObservedPDB.PDBStatus
 
@@ -32,7 +32,7 @@ struct EvictionAuditorTests {
             replicas: ["shop/web": 3],
             budgets: [Self.budget(ledger)]
         )
-        // As they may arrive: each watch in its order, the watches in any.
+        // Add the events in reverse order, because events of different watches can arrive in any order.
         for (index, change) in changes.enumerated().reversed() { seen.add(change, at: .now, revision: index + 1) }
         if let gap { seen.interrupt("gap", missing: gap) }
         return EvictionAuditor(seen, evicted: evicted, deleted: deleted)

@@ -1,15 +1,15 @@
-/// What the observer takes from a pod.
+/// The fields of a pod that the observer records.
 struct ObservedPod: Hashable, Sendable {
     let uid: String
     let name: String
-    /// `NAMESPACE/APP`, after the `app` label that every workload of the lab gives its pods.
+    /// The workload as `NAMESPACE/APP`, from the `app` label that all lab pods have.
     let workload: String
     let node: String?
-    /// Its `Ready` condition is true.
+    /// True if the pod's `Ready` condition is true.
     let ready: Bool
-    /// It has a `deletionTimestamp`.
+    /// True if the pod has a `deletionTimestamp`.
     let terminating: Bool
-    /// Its phase is `Succeeded` or `Failed`.
+    /// True if the pod's phase is `Succeeded` or `Failed`.
     private(set) var finished = false
 
     init(uid: String, name: String, workload: String, node: String? = nil, ready: Bool, terminating: Bool = false) {
@@ -21,7 +21,7 @@ struct ObservedPod: Hashable, Sendable {
         self.terminating = terminating
     }
 
-    /// `NAMESPACE/NAME`.
+    /// The pod as `NAMESPACE/NAME`.
     var id: String { "\(workload.prefix { $0 != "/" })/\(name)" }
 
     init?(_ pod: JSONObject) {
@@ -42,7 +42,7 @@ struct ObservedPod: Hashable, Sendable {
     }
 }
 
-/// What the observer takes from a node.
+/// The fields of a node that the observer records.
 struct ObservedNode: Hashable, Sendable {
     let name: String
     let cordoned: Bool
@@ -56,7 +56,7 @@ struct ObservedNode: Hashable, Sendable {
     }
 }
 
-/// A budget's rule, and the workload it is for.
+/// The rule and status of a PDB, and the workload that it protects.
 struct ObservedPDB: Hashable, Sendable {
     enum Rule: Hashable, Sendable {
         case minAvailable(Amount)
@@ -76,16 +76,16 @@ struct ObservedPDB: Hashable, Sendable {
         }
     }
 
-    /// What the API server grants evictions by.
+    /// The PDB status, which the API server uses to grant evictions.
     struct PDBStatus: Hashable, Sendable {
         var allowed = 0
         var healthy = 0
         var desired = Int.max
         var expected = 0
-        /// The pods whose eviction is granted and not yet counted, and when it was. The pod of a StatefulSet that comes back
-        /// before the controller looks keeps the name, and the time tells its second eviction from the first.
+        /// The `disruptedPods`: the time of each granted eviction that is not counted yet, by pod name. A StatefulSet
+        /// pod can return under the same name, so the time distinguishes two evictions.
         var disrupted: [String: String] = [:]
-        /// The controller has seen the rule as it is.
+        /// True if the controller has seen the current generation of the PDB.
         var isCurrent = true
     }
 

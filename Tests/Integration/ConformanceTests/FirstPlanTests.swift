@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 extension Conformance {
-    /// What a new user types, with a kubeconfig and an SSH key.
+    /// Runs the first commands of a new user who has a kubeconfig and an SSH key.
     @Suite(.resetsLab) struct FirstPlanTests {
         @Test func `init, doctor and plan lead from a kubeconfig to a first plan`() async throws {
             let lab = try LabCluster.required()

@@ -2,9 +2,9 @@ import Foundation
 import Testing
 
 extension Conformance {
-    /// A whole campaign by the command itself, judged by the observer alone.
+    /// Runs a whole maintenance with the real program, and checks it with an independent observer.
     @Suite(.resetsLab) struct FullRunTests {
-        /// How far the report may be from what the observer saw, in seconds.
+        /// The maximum difference between the report and the observed times, in seconds.
         private static let tolerance = 1.0
         private static let maxOut = 2
 
@@ -61,7 +61,7 @@ extension Conformance {
                 let down = seen.time(workload, below: 1, .untilTerminating, until: end).seconds
                 let below = seen.time(workload, below: seen.desired(workload) ?? 0, .untilTerminating, until: end)
                     .seconds
-                // A workload that the report leaves out had, by its word, no trouble.
+                // A workload that is missing from the report counts as having had no downtime.
                 let reportedDown = reported[workload]?.number("secondsDown") ?? 0
                 let reportedBelow = reported[workload]?.number("secondsBelowBudget") ?? 0
                 #expect(abs(reportedDown - down) <= Self.tolerance, "\(workload): \(reportedDown) s, seen \(down) s")
@@ -70,11 +70,12 @@ extension Conformance {
                     "\(workload): \(reportedBelow) s, seen \(below) s"
                 )
             }
-            // One pod whose replacement needs a moment: a campaign that hurt nobody would prove nothing here.
+            // This single-replica workload must have had downtime. Without any downtime, the comparison would prove
+            // nothing.
             #expect(seen.time("shop/solo", below: 1, .untilTerminating, until: end) > .zero)
         }
 
-        /// The commands of one campaign and the files between them.
+        /// Runs `plan`, `run` and `report`, and keeps the files that they share.
         private struct MaintenanceDriver {
             private let evenkeel: EvenkeelExecutable
             private let lab: LabCluster

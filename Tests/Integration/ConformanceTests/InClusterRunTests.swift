@@ -3,7 +3,7 @@ import Synchronization
 import Testing
 
 extension Conformance {
-    /// Evenkeel in a pod of the cluster that it maintains.
+    /// Runs Evenkeel in a pod of the cluster that it maintains.
     @Suite(.resetsLab) struct InClusterRunTests {
         private static let pods = "/api/v1/namespaces/evenkeel/pods"
 
@@ -52,11 +52,11 @@ extension Conformance {
     }
 }
 
-/// Stands in for the containers of the lab's nodes: a process begins and ends with its pod.
+/// Replaces the container runtime of the lab: starts and stops a process together with its pod.
 private final class FakeContainerRuntime: Sendable {
     private struct State {
         var processes: [String: Process] = [:]
-        /// The nodes on which a process has begun, in their order.
+        /// The nodes on which a process was started, in order.
         var nodes: [String] = []
     }
 
@@ -70,7 +70,7 @@ private final class FakeContainerRuntime: Sendable {
         (self.lab, self.evenkeel, self.settings, self.scratch) = (lab, evenkeel, settings, scratch)
     }
 
-    /// - Returns: the nodes of the pods that had a process, in their order.
+    /// - Returns: the nodes on which a process was started, in order.
     func during(_ pods: String, _ body: () async throws -> Void) async throws -> [String] {
         try await withThrowingTaskGroup(of: Void.self) { group in
             defer { group.cancelAll() }
@@ -104,7 +104,7 @@ private final class FakeContainerRuntime: Sendable {
         }
     }
 
-    /// With a folder of its own, which the next pod does not know.
+    /// Starts Evenkeel with a state folder of its own, which the next pod cannot read.
     private func start(_ uid: String, on node: String) throws -> Process {
         var command = evenkeel.command([
             "maintain", "--config", settings, "--kubeconfig", lab.kubeconfig("admin"), "--state-dir", scratch.path(uid),

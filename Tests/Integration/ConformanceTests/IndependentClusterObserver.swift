@@ -1,17 +1,17 @@
 import Testing
 
-/// Watches a cluster beside the product, sharing nothing with it: other client, other parser, own clock.
+/// Watches a cluster independently of Evenkeel, with its own client, parser and clock.
 actor IndependentClusterObserver {
     private(set) var observation: ClusterRecording
     private var listeners: [Int: AsyncStream<Void>.Continuation] = [:]
     private var lastListener = 0
     private var finished = false
-    /// Why nothing more will be seen.
+    /// The reason why watching failed permanently. Nil while the watches work.
     private var watchFailure: String?
 
     private init(_ observation: ClusterRecording) { self.observation = observation }
 
-    /// Watches from before `body` until after it.
+    /// Records the cluster while `body` runs.
     static func watching(
         _ lab: LabCluster,
         _ body: (IndependentClusterObserver) async throws -> Void
@@ -35,15 +35,15 @@ actor IndependentClusterObserver {
             for (watched, version) in lists.mapValues(\.revision) {
                 group.addTask { try await observer.follow(lab, watched, from: version) }
             }
-            // The watches end with their tasks, whether the body succeeds or not.
+            // Cancel the watches, whether `body` succeeds or not.
             defer { group.cancelAll() }
             try await body(observer)
             return await observer.finish()
         }
     }
 
-    /// Returns once the condition holds; it is tried after every change. Where nothing more is seen, or the time is over,
-    /// the issue says what was missing.
+    /// Waits until the condition holds, checking it after every change. On a timeout or a failed watch, records a test
+    /// issue and throws.
     func wait(
         _ what: String,
         within limit: Duration = .seconds(180),
@@ -71,7 +71,7 @@ actor IndependentClusterObserver {
         throw CancellationError()
     }
 
-    /// Tries what is waited for once more, as something beside the cluster has changed.
+    /// Checks the waiting conditions again, after a change outside the cluster.
     func recheckConditions() {
         for listener in listeners.values { listener.yield() }
     }
@@ -82,7 +82,7 @@ actor IndependentClusterObserver {
 
     // MARK: Watching
 
-    /// Watches one resource; a watch that ends is resumed where it was, or after a list where the server has forgotten.
+    /// Watches one resource. Resumes a watch that ends, and lists again if the resource version has expired.
     private nonisolated func follow(_ lab: LabCluster, _ watched: WatchedResourceType, from start: Int) async throws {
         var version = start
         var failures = 0
@@ -113,7 +113,7 @@ actor IndependentClusterObserver {
         }
     }
 
-    /// The object's revision; nil where the watch can tell no more.
+    /// Records one watch event and returns its resource version. Nil for an error event or an invalid line.
     private func add(_ line: String, from watched: WatchedResourceType, at time: ContinuousClock.Instant) -> Int? {
         guard let event = JSONObject(text: line), let type = event.string("type"), type != "ERROR" else { return nil }
         let object = event.object("object")
@@ -127,7 +127,7 @@ actor IndependentClusterObserver {
         for listener in listeners.values { listener.yield() }
     }
 
-    /// The state after a gap; nil where the server does not answer.
+    /// Lists the resource after a watch gap and returns the new resource version. Nil if the server does not answer.
     private func relist(_ lab: LabCluster, _ watched: WatchedResourceType, since version: Int) async throws -> Int? {
         guard
             let result = try? await ChildProcessCommand("curl", lab.curl("GET", watched.path(in: lab)) + ["--fail"])
@@ -155,14 +155,14 @@ actor IndependentClusterObserver {
         for listener in listeners.values { listener.yield() }
     }
 
-    /// What was seen; that the watches end from here on is no loss.
+    /// Stops recording and returns the result.
     private func finish() -> ClusterRecording {
         finished = true
         return observation
     }
 }
 
-/// What an observer watches.
+/// The resource types that the observer watches.
 enum WatchedResourceType: CaseIterable, Sendable {
     case pods, nodes, budgets, deployments, statefulSets
 

@@ -1,7 +1,7 @@
 import Testing
 
 extension Conformance {
-    /// The observer must see what happens, and must be able to see a broken budget, before its word counts for anything.
+    /// Checks that the observer detects pod changes and PDB violations, because the other tests rely on it.
     struct IndependentClusterObserverTests {
         @Test func `the observer sees the termination of a pod and its replacement`() async throws {
             let lab = try LabCluster.required()
@@ -39,7 +39,7 @@ extension Conformance {
             #expect(seen.violations.allSatisfy { $0.budget == "data/postgres" })
         }
 
-        /// The pods of a workload once all of them are ready, by name.
+        /// Waits until all pods of a workload are ready, and returns them sorted by name.
         private func settled(_ observer: IndependentClusterObserver, _ workload: String) async throws -> [ObservedPod] {
             try await observer.wait("\(workload) is whole") { seen in
                 let pods = seen.lastPods.values.filter { $0.workload == workload && !$0.terminating }

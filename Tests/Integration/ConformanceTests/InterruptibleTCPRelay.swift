@@ -3,7 +3,7 @@ import NIOCore
 import NIOPosix
 import Synchronization
 
-/// A way to the API server that can be cut, or stand still, without the server's knowledge.
+/// A TCP proxy to the API server whose connections a test can cut or freeze.
 final class InterruptibleTCPRelay: Sendable {
     private let pairs = Mutex<[ConnectionPair]>([])
     private let listener: any Channel
@@ -49,7 +49,7 @@ final class InterruptibleTCPRelay: Sendable {
 
     var port: Int { listener.localAddress?.port ?? 0 }
 
-    /// Ends every open connection, also those that stand still. New ones are let through.
+    /// Closes all open connections, including frozen ones. New connections still work.
     func cut() {
         for pair in pairs.withLock({ pairs in
             defer { pairs = [] }; return pairs
@@ -59,7 +59,7 @@ final class InterruptibleTCPRelay: Sendable {
         }
     }
 
-    /// From now on nothing passes on the connections that are open: who listens on them sees what was. New ones work.
+    /// Stops forwarding on all open connections, so that watches become stale. New connections still work.
     func freeze() {
         for pair in pairs.withLock({ $0 }) { Self.set(reading: false, [pair.client, pair.server]) }
     }
@@ -71,7 +71,7 @@ final class InterruptibleTCPRelay: Sendable {
     }
 }
 
-/// Hands on what arrives, and the end.
+/// Forwards data to the peer channel, and closes the peer when this channel closes.
 private final class ForwardingHandler: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 
@@ -89,7 +89,7 @@ private final class ForwardingHandler: ChannelInboundHandler {
 }
 
 extension LabCluster {
-    /// A kubeconfig that leads through the relay.
+    /// Writes a kubeconfig that connects through the relay, and returns its path.
     func kubeconfig(_ name: String, through relay: InterruptibleTCPRelay, in scratch: TestTempFolder) throws -> String {
         let text = try String(contentsOfFile: kubeconfig(name), encoding: .utf8)
         return try scratch.write("relayed", text.replacing(server, with: "https://127.0.0.1:\(relay.port)"))

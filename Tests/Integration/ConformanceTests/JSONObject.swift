@@ -1,6 +1,6 @@
 import Foundation
 
-/// A JSON object as Foundation reads it; the observer shares no parser with what it observes.
+/// A JSON object parsed by Foundation, so that the observer shares no parser with the code under test.
 struct JSONObject {
     private let values: [String: Any]
 
@@ -13,7 +13,7 @@ struct JSONObject {
         self.values = values
     }
 
-    /// An inner object; empty where there is none.
+    /// Returns the nested object, or an empty object if it is missing.
     func object(_ key: String) -> JSONObject { JSONObject(values[key] as? [String: Any] ?? [:]) }
 
     func objects(_ key: String) -> [JSONObject] { (values[key] as? [[String: Any]] ?? []).map(JSONObject.init) }
@@ -32,7 +32,7 @@ struct JSONObject {
 
     func has(_ key: String) -> Bool { values[key] != nil }
 
-    /// The same values always make the same text.
+    /// The object as JSON text with sorted keys.
     var text: String {
         let data = try? JSONSerialization.data(withJSONObject: values, options: .sortedKeys)
         return String(decoding: data ?? Data(), as: UTF8.self)

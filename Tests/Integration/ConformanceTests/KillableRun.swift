@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// A campaign over some of the lab's nodes that can be killed and taken up, with what it leaves on the nodes.
+/// A run on some lab nodes that a test can kill and resume. Also checks what the run leaves on the nodes.
 struct KillableRun {
     let lab: LabCluster
     let nodes: [String]
@@ -13,7 +13,7 @@ struct KillableRun {
 
     /// - Parameters:
     ///   - width: how many nodes may be out at once.
-    ///   - options: for `plan`.
+    ///   - options: extra options for `plan`.
     init(
         _ lab: LabCluster,
         _ nodes: [String],
@@ -38,7 +38,8 @@ struct KillableRun {
         plan = try scratch.write("plan.json", made.output)
     }
 
-    /// Two steps that leave a line each time they take effect, the first of which is often caught in its middle.
+    /// Writes a playbook with two steps that append a line each time they run. The first step is slow, so kills often
+    /// interrupt it.
     private static func writePlaybook(in scratch: TestTempFolder, marks: String) throws -> String {
         try scratch.write(
             "killed.yaml",
@@ -74,7 +75,7 @@ struct KillableRun {
         try await evenkeel.command(["run", plan] + options(state, with: kubeconfig)).run(killing: pause, after: moment)
     }
 
-    /// - Parameter kubeconfig: `admin-token` for one whose requests the API server writes down.
+    /// - Parameter kubeconfig: use `admin-token` to have the requests recorded in the audit log.
     func resume(
         _ flags: [String] = [],
         state: String,
@@ -93,7 +94,7 @@ struct KillableRun {
         ]
     }
 
-    /// What the journal holds, an entry a line; empty where no run has begun.
+    /// Returns the journal, one line per entry. Empty if no run has started.
     func journal(state: String) async throws -> [String] {
         let status = try await evenkeel.run("status", "--state-dir", scratch.path(state), "--output", "json")
         guard let run = JSONObject(text: status.output)?.string("run") else { return [] }
@@ -115,9 +116,9 @@ struct KillableRun {
 
     func report(state: String) async throws -> JSONObject { try await evenkeel.report(in: scratch.path(state)) }
 
-    /// Every node serviced once, each of its steps, and nothing of the campaign left in the cluster.
+    /// Expects that each step ran once on every node, and that no cordon or annotation of the run remains.
     ///
-    /// - Parameter others: nodes that the campaign has passed by.
+    /// - Parameter others: the nodes that the run skipped.
     func expectDoneOnce(
         but others: Set<String> = [],
         sourceLocation: SourceLocation = #_sourceLocation
@@ -149,7 +150,7 @@ extension LabCluster {
         )
     }
 
-    /// Somebody else's cordon, or its end.
+    /// Cordons or uncordons a node as another user would.
     func cordon(_ node: String, _ isCordoned: Bool) async throws {
         let curl = curl(
             "PATCH",

@@ -3,7 +3,7 @@ import Synchronization
 
 extension ChildProcessCommand {
     struct KillResult: Sendable {
-        /// It was killed amid its work; else it had come to its end by itself.
+        /// True if the process was killed, false if it exited by itself.
         let wasKilled: Bool
         let status: Int32
         let lines: [String]
@@ -11,7 +11,7 @@ extension ChildProcessCommand {
         var errors: String { lines.joined(separator: "\n") }
     }
 
-    /// Runs it, and kills it some time after a line of its standard error for which `isMoment` holds.
+    /// Runs the process, and kills it `pause` after the first line of standard error that matches `isMoment`.
     func run(killing pause: Duration = .zero, after isMoment: @escaping (String) -> Bool) async throws -> KillResult {
         let process = prepared()
         process.standardInput = FileHandle.nullDevice
@@ -45,7 +45,7 @@ extension ChildProcessCommand {
                 kill(process.processIdentifier, SIGKILL)
             }
         }
-        // The time of the test is over.
+        // The test has timed out.
         if Task.isCancelled { kill(process.processIdentifier, SIGKILL) }
         process.waitUntilExit()
         let wasKilled = process.terminationReason == .uncaughtSignal && process.terminationStatus == SIGKILL

@@ -1,20 +1,20 @@
 import Foundation
 import Testing
 
-/// The running cluster that `Tests/Lab/control-plane.sh` has made, as described by the folder in `EVENKEEL_LAB`.
+/// The test cluster that `Tests/Lab/control-plane.sh` started. The folder in `EVENKEEL_LAB` describes it.
 struct LabCluster: Sendable {
-    /// Nil where no lab runs, and the tests that need one are skipped.
+    /// Nil if no lab is running. Tests that need a lab are then skipped.
     static let current = ProcessInfo.processInfo.environment["EVENKEEL_LAB"].flatMap(LabCluster.init(path:))
 
     let folder: URL
     let server: String
     let sshPort: Int
     let sshUser: String
-    /// What to dial for each node, by the node's name.
+    /// The address of each node, by node name.
     let addresses: [String: String]
-    /// What this server calls the group and version of budgets and evictions: `policy/v1`, or `policy/v1beta1` before 1.21.
+    /// The API group and version of PDBs and evictions: `policy/v1`, or `policy/v1beta1` before Kubernetes 1.21.
     let policy: String
-    /// The version of Kubernetes, as `1.34.3`.
+    /// The Kubernetes version, such as `1.34.3`.
     let version: String
 
     private init?(path: String) {
@@ -37,24 +37,24 @@ struct LabCluster: Sendable {
         addresses = Dictionary(uniqueKeysWithValues: rows.filter { $0.count == 2 }.map { ($0[0], $0[1]) })
     }
 
-    /// The lab, or a failed requirement where a test that needs it runs without.
+    /// Returns the lab, or fails the test if none is running.
     static func required() throws -> LabCluster {
         try #require(current, "EVENKEEL_LAB names no folder of a running lab")
     }
 
     var nodes: [String] { addresses.keys.sorted() }
 
-    /// A file of the lab's folder.
+    /// Returns the path of a file in the lab's folder.
     func path(_ name: String) -> String { folder.appendingPathComponent(name).path }
 
     func kubeconfig(_ name: String) -> String { path("kubeconfig-\(name)") }
 
-    /// Where the budgets are, those of one namespace or all.
+    /// Returns the API path of the PDBs in one namespace, or in all namespaces.
     func budgets(in namespace: String? = nil) -> String {
         "/apis/\(policy)\(namespace.map { "/namespaces/\($0)" } ?? "")/poddisruptionbudgets"
     }
 
-    /// Arguments for `curl` as the cluster's administrator.
+    /// Returns the `curl` arguments for a request as the cluster administrator.
     func curl(_ method: String, _ resource: String, body: String? = nil, type: String = "application/json") -> [String]
     {
         var arguments = [
@@ -65,10 +65,10 @@ struct LabCluster: Sendable {
         return arguments + [server + resource]
     }
 
-    /// An answer that does not come is a failure too.
+    /// The `curl` options that make HTTP errors and timeouts fail the request.
     private static let failFastOptions = ["--fail", "--max-time", "60"]
 
-    /// Merges `body` into an object.
+    /// Applies `body` to an object as a JSON merge patch.
     func patch(_ resource: String, _ body: String) async throws {
         let arguments = curl("PATCH", resource, body: body, type: "application/merge-patch+json")
         let result = try await ChildProcessCommand("curl", arguments + Self.failFastOptions).run()
@@ -81,7 +81,7 @@ struct LabCluster: Sendable {
         try #require(result.status == 0, "POST \(resource): \(result.errors)")
     }
 
-    /// One request, answered by a JSON object.
+    /// Sends a request and returns the response as a JSON object.
     func request(_ method: String, _ resource: String, body: String? = nil) async throws -> JSONObject {
         let result = try await ChildProcessCommand("curl", curl(method, resource, body: body) + Self.failFastOptions)
             .run()
@@ -90,7 +90,8 @@ struct LabCluster: Sendable {
     }
 }
 
-/// Everything that runs against the lab: one test at a time, since all share one cluster. The limit is each test's.
+/// The parent suite of all tests that use the lab. They share one cluster, so they run one at a time. The time limit
+/// applies to each test.
 @Suite(
     .serialized,
     .enabled(if: LabCluster.current != nil, "start it with Tests/Lab/control-plane.sh"),

@@ -1,7 +1,7 @@
 import Foundation
 import Synchronization
 
-/// A server of the lab, which lives in namespaces of its own: the process ids are the lab's.
+/// A server process of the lab. The lab has its own Linux namespaces, so the process IDs are valid only there.
 struct LabProcess: Sendable {
     let id: pid_t
     let arguments: [String]
@@ -16,7 +16,7 @@ struct LabProcess: Sendable {
 
     static func kubelet(of node: String) throws -> LabProcess { try server(kubeletScript, of: node) }
 
-    /// Its member of etcd.
+    /// Returns the etcd member of a node.
     static func etcd(of node: String) throws -> LabProcess { try server("etcd", of: node) }
 
     private static func server(_ program: String, of node: String) throws -> LabProcess {
@@ -27,7 +27,7 @@ struct LabProcess: Sendable {
         return process
     }
 
-    /// Lets all servers go on that a test may have left standing.
+    /// Sends SIGCONT to all servers that a test may have left paused.
     static func continueAll() throws {
         let names = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", kubeletScript]
         for process in try all({ words in names.contains { runs($0, words) } }) { process.signal(SIGCONT) }
@@ -39,7 +39,7 @@ struct LabProcess: Sendable {
         return word == program || word?.hasSuffix("/\(program)") == true
     }
 
-    /// An sshd by its configuration, and everybody's connections to it.
+    /// Returns the sshd with this configuration file, and the processes of its connections.
     static func sshServer(_ configuration: String) throws -> [LabProcess] {
         let servers = try all { words in
             words.first?.hasPrefix("sshd: ") == true && words.joined(separator: " ").contains(configuration)
@@ -66,32 +66,33 @@ struct LabProcess: Sendable {
 
     func signal(_ number: Int32) { kill(id, number) }
 
-    /// Stands still while `body` runs, and goes on whatever comes of it.
+    /// Pauses the process while `body` runs, and resumes it even if `body` throws.
     func whileStopped<Value>(_ body: () async throws -> Value) async throws -> Value {
         signal(SIGSTOP)
         defer { signal(SIGCONT) }
         return try await body()
     }
 
-    /// A new process with the same arguments.
+    /// Starts a new process with the same arguments after `pause`.
     func startAgain(after pause: Duration) async throws {
         try? await ContinuousClock().sleep(for: pause)
         try await Self.start(arguments[0], Array(arguments.dropFirst()))
     }
 
-    /// Another one beside it, with one argument changed; answers its process id.
+    /// Starts a second instance with one argument changed, and returns its process ID.
     func start(replacing old: String, with new: String) async throws -> pid_t {
         try await Self.start(arguments[0], arguments.dropFirst().map { $0 == old ? new : $0 })
     }
 
-    /// Leaves nothing of this process open: Foundation takes a child for running as long as anybody holds its socket.
+    /// Starts a program in the background with all inherited files closed. Foundation treats a child as running while
+    /// any process holds its socket.
     private static let script = #"""
         for fd in /proc/self/fd/*; do [ "${fd##*/}" -le 2 ] || eval "exec ${fd##*/}>&-"; done 2>/dev/null
         "$0" "$@" </dev/null >/dev/null 2>&1 &
         echo $!
         """#
 
-    /// It ends with the lab.
+    /// Starts a background process that runs until the lab stops.
     @discardableResult static func start(_ program: String, _ arguments: [String]) async throws -> pid_t {
         let started = try await ChildProcessCommand("bash", ["-c", script, program] + arguments).run()
         guard let id = pid_t(started.output.trimmingCharacters(in: .newlines)) else {

@@ -1,8 +1,8 @@
 import Synchronization
 import Testing
 
-/// Gives each test a cluster that is whole, whatever the test before it left: servers that run, open nodes, no lease, and
-/// every pod that is wanted.
+/// A test trait that resets the lab before each test: all servers run, no node is cordoned, no Lease exists, and all
+/// pods are ready.
 struct LabResetTrait: SuiteTrait, TestTrait, TestScoping {
     let isRecursive = true
 
@@ -24,7 +24,7 @@ extension Trait where Self == LabResetTrait {
 extension LabCluster {
     static let lease = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/evenkeel"
 
-    /// Undoes what a test may have left, and waits until everything runs again.
+    /// Undoes the changes of earlier tests, and waits until everything runs again.
     func reset() async throws {
         try LabProcess.continueAll()
         try await until("the API server answers") { try await $0.isAnswering() ? [] : ["no answer"] }
@@ -56,8 +56,8 @@ extension LabCluster {
         try await until("the cluster is whole") { try await $0.missing() }
     }
 
-    /// New versions of Kubernetes count an evicted pod as a failure of its Job, and wait twice as long after each
-    /// failure before they replace the pod. Only a new Job starts without that delay.
+    /// Recreates the long-running Jobs that have lost pods. Recent Kubernetes versions count an eviction as a Job
+    /// failure, and double the backoff after each failure. A new Job has no backoff.
     private func restartEndlessJobs() async throws {
         for job in try await request("GET", "/apis/batch/v1/jobs?labelSelector=lab%3Dendless").objects("items") {
             let (metadata, spec) = (job.object("metadata"), job.object("spec"))
@@ -84,7 +84,7 @@ extension LabCluster {
         }
     }
 
-    /// Brings nodes back that a test has deleted; their kubelets do the rest.
+    /// Recreates the Node objects that a test has deleted. Their kubelets fill in the status.
     func registerMissingNodes() async throws {
         let present = try await request("GET", "/api/v1/nodes").objects("items")
         let first = Self.firstNodes.withLock { first in
@@ -107,15 +107,15 @@ extension LabCluster {
         }
     }
 
-    /// As they were before the first test.
+    /// The Node objects as JSON, as they were before the first test.
     private static let firstNodes = Mutex<[String]>([])
 
-    /// Whether or not it is there.
+    /// Deletes an object, if it exists.
     func remove(_ resource: String) async throws {
         _ = try await ChildProcessCommand("curl", curl("DELETE", resource) + ["--max-time", "60"]).run()
     }
 
-    /// Asks until nothing is missing; what is missing after three minutes is the issue.
+    /// Polls until `missing` returns nothing. After three minutes, records a test issue and throws.
     func until(_ what: String, _ missing: (LabCluster) async throws -> [String]) async throws {
         let end = ContinuousClock.now + .seconds(180)
         var last: [String] = []
@@ -132,7 +132,7 @@ extension LabCluster {
         try await ChildProcessCommand("curl", curl("GET", "/readyz") + ["--fail", "--max-time", "10"]).run().status == 0
     }
 
-    /// What is wanted and not there, or not ready.
+    /// Returns the objects that are not ready, or that are still being deleted.
     func missing() async throws -> [String] {
         var missing: [String] = []
         func look(_ path: String, _ isWhole: (JSONObject) -> Bool) async throws {
@@ -156,7 +156,7 @@ extension LabCluster {
         try await look(budgets()) { budget in
             budget.object("status").integer("disruptionsAllowed") ?? 0 > 0
         }
-        // A deleted namespace still shows workloads whose pods are on their way out.
+        // A deleted namespace still lists its workloads while their pods terminate.
         try await look("/api/v1/namespaces") { !$0.object("metadata").has("deletionTimestamp") }
         try await look("/api/v1/pods") { !$0.object("metadata").has("deletionTimestamp") }
         return missing

@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 extension Conformance {
-    /// The planner's word against the real scheduler and the real Eviction API, wave by wave and without the runner.
+    /// Checks each planned wave against the real scheduler and the real Eviction API, without the run executor.
     @Suite(.resetsLab) struct PlannedPlacementTests {
         @Test func `planned evictions are never refused, and pods with a planned placement never stay Pending`()
             async throws
@@ -11,7 +11,8 @@ extension Conformance {
             _ = try await IndependentClusterObserver.watching(lab) { observer in
                 var remaining = Set(lab.nodes)
                 while !remaining.isEmpty {
-                    // Plans anew for what is left: the scheduler need not have followed the last witness.
+                    // Plan again for the remaining nodes, because the scheduler may have placed pods differently than
+                    // planned.
                     let plan = try await lab.plan(for: remaining)
                     #expect(plan.object("totals").integer("nodes") == remaining.count, "\(plan.objects("findings"))")
                     let wave = try PlannedWave(#require(plan.objects("waves").first, "the plan has no wave"))
@@ -22,7 +23,7 @@ extension Conformance {
             }
         }
 
-        /// Each has workloads of its own. `make soak` asks for more of them.
+        /// Each seed generates different workloads. `make soak` runs more seeds.
         private static let clusters: ClosedRange<UInt64> =
             1...(ProcessInfo.processInfo.environment["EVENKEEL_SOAK"] == nil ? 2 : 10)
         private static let waves = 5
@@ -40,7 +41,7 @@ extension Conformance {
                 var done = 0
                 for _ in 0..<(3 * Self.waves) where done < Self.waves {
                     let plan = try await lab.plan(for: workloads.someNodes())
-                    // Where nothing may leave, the next nodes may.
+                    // If none of these nodes can be drained, try other nodes.
                     guard let first = plan.objects("waves").first else { continue }
                     try await PlannedWave(first).execute(on: lab, observer)
                     done += 1

@@ -1,15 +1,15 @@
 import Foundation
 import Testing
 
-/// A wave as the plan file says it.
+/// A wave read from a plan file, which a test can execute without Evenkeel.
 struct PlannedWave {
     let nodes: Set<String>
     let rounds: Int
     /// `NAMESPACE/NAME` of each pod that is evicted.
     let moves: [String]
-    /// Those of them that have no other place, and come back with their node.
+    /// The evicted pods that fit on no other node, and stay Pending until their own node is back.
     private let waiting: Set<String>
-    /// What each budget allows at once, by the `NAMESPACE/APP` of its pods.
+    /// The evictions that each PDB allows at once, by the `NAMESPACE/APP` of its pods.
     private let allowed: [String: Int]
 
     init(_ wave: JSONObject) throws {
@@ -24,13 +24,13 @@ struct PlannedWave {
         allowed = Dictionary(budgets) { first, _ in first }
     }
 
-    /// As many of the pods as the budgets let go at once, and the others.
+    /// Splits the pods into those that the PDBs allow to evict now, and the rest.
     private func round(of pods: [String]) -> (leaving: [String], later: [String]) {
         var spent: [String: Int] = [:]
         var leaving: [String] = []
         var later: [String] = []
         for pod in pods {
-            // Every budget of the lab has the name of the one workload whose pods it selects.
+            // Each PDB in the lab has the name of the workload that it selects.
             let budget = allowed.keys.first { pod.hasPrefix($0 + "-") }
             if let budget, spent[budget, default: 0] >= allowed[budget, default: 0] {
                 later.append(pod)
@@ -42,13 +42,13 @@ struct PlannedWave {
         return (leaving, later)
     }
 
-    /// Cordons the nodes, evicts their pods round by round, and gives the nodes back.
+    /// Cordons the nodes, evicts their pods round by round, and uncordons the nodes.
     func execute(on lab: LabCluster, _ observer: IndependentClusterObserver) async throws {
         for node in nodes.sorted() { try await lab.setUnschedulable(true, node) }
         var left = moves
         var away: [String: Int] = [:]
         for _ in 0..<rounds {
-            // While a pod waits for its node, its budget is not whole, and lets nobody else go.
+            // A pod that waits for its node counts against its PDB, so do not wait for that pod.
             try await lab.waitUntilBudgetsAreHealthy(but: away)
             let (leaving, later) = round(of: left)
             for pod in await observer.observation.lastPods.values
@@ -85,12 +85,12 @@ struct PlannedWave {
 }
 
 extension LabCluster {
-    /// The plan file of a service of these nodes.
+    /// Plans maintenance for these nodes and returns the plan as JSON.
     func plan(for nodes: Set<String>) async throws -> JSONObject {
         let selector = "kubernetes.io/hostname in (\(nodes.sorted().joined(separator: ",")))"
         let options = ["--kubeconfig", kubeconfig("admin"), "--selector", selector, "--max-out", "3"]
         let plan = try await EvenkeelExecutable().run(["plan", "maintenance", "--output", "json"] + options)
-        // 3 says that nothing could be planned.
+        // Exit code 3 means that nothing could be planned.
         try #require(plan.status == 0 || plan.status == 3, "plan: \(plan.errors)\(plan.output)")
         return try #require(JSONObject(text: plan.output), "plan printed no JSON")
     }
@@ -101,7 +101,7 @@ extension LabCluster {
         try #require(answer == "200", "cordoning \(node)")
     }
 
-    /// The status code of the answer.
+    /// Requests an eviction and returns the HTTP status code.
     fileprivate func evict(_ pod: String) async throws -> String {
         let parts = pod.split(separator: "/")
         let (namespace, name) = (parts[0], parts[1])
@@ -122,9 +122,10 @@ extension LabCluster {
             .output
     }
 
-    /// The controller counts a little later than the pods become ready.
+    /// Waits until all PDBs count their pods as healthy. The controller updates them shortly after the pods become
+    /// ready.
     ///
-    /// - Parameter away: how many pods of a workload wait for their node.
+    /// - Parameter away: for each workload, how many pods wait for their node.
     fileprivate func waitUntilBudgetsAreHealthy(but away: [String: Int]) async throws {
         try await until("the budgets' pods are all healthy") { lab in
             let budgets = try await lab.request("GET", lab.budgets()).objects("items")

@@ -2,10 +2,10 @@ import Foundation
 import Testing
 
 extension Conformance {
-    /// What probes measure while a node of a real cluster is serviced, judged by the observer alone.
+    /// Compares the downtime that probes measure during maintenance with what the independent observer sees.
     ///
-    /// The pods are pretended, so none has a port; each probe asks the API server for ready pods with `curl`, which is
-    /// another way to know it than both the observer's watch and the product's.
+    /// The lab's pods are simulated and have no ports. So each probe lists the ready pods with `curl`, which is
+    /// independent of all watches.
     @Suite(.resetsLab) struct ProbeTests {
         private static let interval = 1.0
 
@@ -36,15 +36,15 @@ extension Conformance {
             let measured = try #require(figures.number("secondsDown"))
             let most = try #require(probe.number("secondsDownAtMost"))
             let latency = try #require(probe.object("looks").object("latency").number("secondsLongest"))
-            // A look says what was at some moment between its begin and its end; and where our process stood still, it
-            // says so.
+            // A probe result applies to some time between the probe's start and end. Pauses of the process are reported
+            // as unobserved time.
             let slack = interval + latency + (figures.number("secondsUnobserved") ?? 0)
             #expect(abs(measured - down) <= slack, "\(workload): measured \(measured) s, was \(down) s: \(probe.text)")
             #expect(most + latency + (figures.number("secondsUnobserved") ?? 0) >= down)
             if down == 0 { #expect(measured == 0 && figures.integer("outages") == 0, "\(probe.text)") }
         }
 
-        /// Services the node that the workload's only pod is on, and answers the run's report.
+        /// Runs maintenance on the node of the workload's only pod, and returns the report.
         private static func maintain(
             nodeOf workload: String,
             _ lab: LabCluster,

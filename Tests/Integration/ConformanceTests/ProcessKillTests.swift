@@ -3,11 +3,11 @@ import TestSupport
 import Testing
 
 extension Conformance {
-    /// `kill -9` of the real process at random instants, on a real control plane with real sshd.
+    /// Kills the real process with SIGKILL at random times, on a real control plane with a real sshd.
     @Suite(.resetsLab) struct ProcessKillTests {
-        /// At least so many kills in each campaign.
+        /// The minimum number of kills in each run.
         private static let kills = 5
-        /// `EVENKEEL_SOAK=N` makes it N campaigns.
+        /// One seed per run. Set `EVENKEEL_SOAK=N` for N runs.
         static let seeds = 0..<max(1, Int(ProcessInfo.processInfo.environment["EVENKEEL_SOAK"] ?? "") ?? 1)
 
         @Test(arguments: seeds)
@@ -16,7 +16,7 @@ extension Conformance {
         ) async throws {
             let lab = try LabCluster.required()
             try await TestTempFolder.with { scratch in
-                // In a zone that the campaign leaves alone, and cordoned before it is planned: nothing has to wait for it.
+                // Cordon a node before planning, in a zone that the run does not touch, so that nothing waits for it.
                 let foreign = "node-8"
                 try await lab.cordon(foreign, true)
                 let run = try await KillableRun(lab, ["node-1", "node-3", "node-6", "node-7"], scratch)
@@ -31,7 +31,8 @@ extension Conformance {
                 #expect(seen.cordons(of: foreign) == [true])
                 #expect(seen.interruptions.isEmpty)
                 #expect(seen.violations.isEmpty)
-                // One that was only being emptied may go back until its new proof holds.
+                // A node may be cordoned more than once: a resumed run can uncordon a draining node until its wave is
+                // validated again.
                 for node in run.nodes {
                     let cordons = seen.cordons(of: node)
                     #expect(cordons.first == false && cordons.contains(true) && cordons.last == false, "\(node)")
@@ -40,12 +41,13 @@ extension Conformance {
             }
         }
 
-        /// Kills and takes up, over and over, then lets the campaign come to its end.
+        /// Kills and resumes the run several times, then lets it finish.
         private func kill(_ run: KillableRun, seed: Int) async throws {
             var random = SplitMix(seed: UInt64(seed))
             var acknowledged: [String] = []
             for kill in 1...Self.kills {
-                // An instant is a line of progress and some time: too early for the campaign's end on any machine.
+                // Kill after a random number of progress lines plus a delay. This is before the end of the run on any
+                // machine.
                 var left = 3 + Int(random.next() % 9)
                 let pause = Duration.milliseconds(Int(random.next() % 400))
                 let moment: (String) -> Bool = { _ in
@@ -59,7 +61,7 @@ extension Conformance {
                 try #require(process.wasKilled, "seed \(seed), kill \(kill): \(process.errors)")
                 let journal = try await run.journal(state: "state")
                 #expect(Array(journal.prefix(acknowledged.count)) == acknowledged, "seed \(seed), kill \(kill)")
-                // What a node waits for is told only while it lasts.
+                // Skip the lines about waiting, which are printed but not journaled.
                 for line in process.lines where line.contains("  node-") && !line.contains(" waits: ") {
                     let text = line.components(separatedBy: "  ").dropFirst().joined(separator: "  ")
                     #expect(journal.contains { $0.hasSuffix(text) }, "seed \(seed), kill \(kill): \(line)")
@@ -83,7 +85,8 @@ extension Conformance {
                 try #require(first.wasKilled, "\(first.errors)")
                 try run.copyState("a", to: "copy")
                 try run.loseState("a")
-                // Waits until the lease of the machine that is gone has run out, and is killed amid its work.
+                // The second machine waits until the Lease of the first has expired, and is then killed during its
+                // work.
                 let second = try await run.resume(["--from-cluster"], state: "b") { $0.contains(": verified") }
                 try #require(second.wasKilled, "\(second.errors)")
                 #expect(second.errors.contains("takes over run-"), "\(second.errors)")
@@ -104,9 +107,9 @@ extension Conformance {
 }
 
 extension LabCluster {
-    /// A kill amid an eviction can leave a pod in its budget's `disruptedPods` although it was never deleted. The
-    /// budget then allows less for two minutes, and a run rightly waits. Several such kills would use up the test's
-    /// time limit, so this makes the entries old, and the controller drops them.
+    /// Backdates the `disruptedPods` entries of all PDBs, so that the controller drops them. A kill during an eviction
+    /// can leave an entry for a pod that was never deleted. The run then waits two minutes, and several such waits
+    /// would exceed the test's time limit.
     fileprivate func expireInterruptedEvictions() async throws {
         for budget in try await request("GET", budgets()).objects("items") {
             let pods = budget.object("status").strings("disruptedPods").mapValues { _ in "2000-01-01T00:00:00Z" }
@@ -119,7 +122,7 @@ extension LabCluster {
 }
 
 extension ClusterRecording {
-    /// Every workload has as many ready pods as it asks for.
+    /// True if every workload has all its replicas ready.
     fileprivate var allWorkloadsReady: Bool {
         replicas.allSatisfy { workload, replicas in
             lastPods.values.count { $0.workload == workload && $0.ready && !$0.terminating } == replicas

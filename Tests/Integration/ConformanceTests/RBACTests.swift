@@ -3,9 +3,9 @@ import TestSupport
 import Testing
 
 extension Conformance {
-    /// `docs/rbac.yaml` is enough for a campaign, and what is missing of it is named.
+    /// Checks that the rights in `docs/rbac.yaml` are enough for a run, and that missing rights are reported.
     @Suite(.resetsLab) struct RBACTests {
-        /// Where the API keeps objects of the kind of a YAML document, and the document's own name.
+        /// Returns the API collection path and the name of the object in a YAML document.
         private static func apiLocation(of document: String) throws -> (collection: String, name: String) {
             let kind = try #require(document.firstMatch(of: /(?m)^kind: (\w+)$/)).1
             let metadata = try #require(document.firstMatch(of: /(?m)^metadata:\n((?: .*\n?)+)/)).1
@@ -15,7 +15,7 @@ extension Conformance {
             return ("\(group)\(namespace)/\(kind.lowercased())s", String(name))
         }
 
-        /// Gives the lab's powerless user the rights of the file, changed as `edit` says, and takes them away again.
+        /// Grants the rights of `docs/rbac.yaml`, changed by `edit`, to the lab's unprivileged user while `body` runs.
         func withRights(
             on lab: LabCluster,
             _ edit: (String) -> String = { $0 },
@@ -85,7 +85,8 @@ extension Conformance {
                         scratch.path("state")
                     )
                     #expect(run.status == 0, "\(run.errors)")
-                    // The lab's release has no such conditions by itself.
+                    // Enable the node conditions explicitly, because they are off by default for the lab's Kubernetes
+                    // version.
                     let conditions = try scratch.write("conditions.yaml", "kubernetes: {nodeConditions: true}\n")
                     let drain = try await evenkeel.run(
                         "drain",
@@ -175,7 +176,8 @@ extension Conformance {
             try await expectTraits("pretend-old")
         }
 
-        /// A drain that has begun halts safely (4); one that cannot begin fails (1).
+        /// Each case removes one right. A drain that has started halts safely (exit code 4); a drain that cannot start
+        /// fails (1).
         static let missing: [(String, String, String, Int32)] = [
             ("verbs: [patch]", "verbs: [get]", "patch nodes", 4),
             ("resources: [pods/eviction]", "resources: [pods/log]", "create pods/eviction", 4),
@@ -204,7 +206,7 @@ extension Conformance {
                     #expect(drain.status == status)
                     let last = drain.errors.split(separator: "\n").last ?? ""
                     #expect(last.contains("403") && last.contains(clue), "\(drain.errors)")
-                    // What the drain was not allowed to undo.
+                    // Uncordon as administrator, because the drain may have lacked the right.
                     let admin = lab.kubeconfig("admin")
                     _ = try await EvenkeelExecutable().run("uncordon", "node-6", "--kubeconfig", admin)
                 }
@@ -214,7 +216,7 @@ extension Conformance {
 }
 
 extension LabCluster {
-    /// The conditions of a node that tell of its maintenance.
+    /// Returns the types of the maintenance conditions on a node.
     fileprivate func maintenance(of node: String) async throws -> [String] {
         let conditions = try await request("GET", "/api/v1/nodes/\(node)").object("status").objects("conditions")
         return conditions.compactMap { $0.string("type") }.filter {
@@ -222,7 +224,7 @@ extension LabCluster {
         }
     }
 
-    /// A node that no machine stands behind, and that keeps the lab's pods away.
+    /// Creates a Node object without a machine. Its taint keeps the lab's pods away.
     fileprivate func createNode(_ name: String, pool: String? = nil) async throws {
         let label = pool.map { ",\"pool\":\"\($0)\"" } ?? ""
         let taint = pool.map { ",{\"key\":\"dedicated\",\"value\":\"\($0)\",\"effect\":\"NoSchedule\"}" } ?? ""

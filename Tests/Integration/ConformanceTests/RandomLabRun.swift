@@ -3,23 +3,23 @@ import RunScenarios
 import Synchronization
 import Testing
 
-/// A random campaign on the real control plane: workloads of its own beside the lab's, two nodes, faults, and in every
-/// second one a death of the run.
+/// Executes a random scenario on the real control plane, with extra workloads, two nodes and faults. Half of the runs
+/// are also killed.
 struct RandomLabRun {
     struct RandomRunResult {
-        /// What the last command that ran the campaign ended with.
+        /// The result of the last `run` or `resume` command.
         let result: ChildProcessCommand.Result
-        /// Evictions that a budget did not allow, and deletions beside them.
+        /// Evictions that a PDB did not allow, and deletions that bypassed eviction.
         let violations: [String]
         let evictions: Int
-        /// How often each node was serviced.
+        /// How often each node was maintained.
         let maintenanceCounts: [String: Int]
-        /// Nodes that are not as they were found.
+        /// Nodes that are still cordoned or have an Evenkeel annotation.
         let leftovers: [String]
         let story: [String]
     }
 
-    /// Nodes that take any pod.
+    /// Nodes that accept any pod.
     private static let ordinary = ["node-2", "node-3", "node-5", "node-6", "node-7"]
 
     let nodes: [String]
@@ -71,7 +71,7 @@ struct RandomLabRun {
         var result: ChildProcessCommand.Result?
         let seen = try await IndependentClusterObserver.watching(lab) { observer in
             try await work.plan()
-            // A run that a kill ends answers with nothing, and is taken up again.
+            // A killed run returns no output, and is resumed below.
             let ended = Mutex(false)
             let running = Task { [work] in
                 let result = try await work.run()
@@ -181,7 +181,7 @@ struct RandomLabRun {
             """
     }
 
-    /// The commands of one campaign and the files between them.
+    /// Runs `plan`, `run` and `resume`, and keeps the files that they share.
     private struct RunDriver: Sendable {
         private let evenkeel: EvenkeelExecutable
         private let lab: LabCluster

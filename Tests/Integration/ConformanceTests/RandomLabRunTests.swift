@@ -2,9 +2,9 @@ import Foundation
 import Testing
 
 extension Conformance {
-    /// Random workloads, budgets and faults, and an observer who knows nothing of the run.
+    /// Runs maintenance with random workloads, PDBs and faults, checked by an independent observer.
     @Suite(.resetsLab) struct RandomLabRunTests {
-        /// `EVENKEEL_SEED` begins elsewhere; `make soak` asks for more of them.
+        /// `EVENKEEL_SEED` sets the first seed. `make soak` runs more seeds.
         private static let start = environment("EVENKEEL_SEED") ?? 1
         private static let seeds = (0..<(environment("EVENKEEL_CAMPAIGNS") ?? 3)).map { start + $0 }
 
@@ -12,7 +12,7 @@ extension Conformance {
             ProcessInfo.processInfo.environment[name].flatMap { UInt64($0) }
         }
 
-        /// At once, also into a file: thirty campaigns take a quarter of an hour.
+        /// Writes to standard error without buffering, to show progress: 30 runs take 15 minutes.
         private static func log(_ line: String) { FileHandle.standardError.write(Data("\(line)\n".utf8)) }
 
         @Test(arguments: seeds)
@@ -35,7 +35,7 @@ extension Conformance {
             #expect(outcome.evictions > 0)
             for node in scenario.nodes {
                 let count = outcome.maintenanceCounts[node] ?? 0
-                // A run that dies between a step and its word for it does the step again.
+                // A run that is killed after a step but before recording it repeats the step.
                 #expect(scenario.isKilled ? count >= 1 : count == 1, "\(node): \(count)")
             }
         }

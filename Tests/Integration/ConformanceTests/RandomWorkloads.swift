@@ -1,20 +1,20 @@
 import Foundation
 import TestSupport
 
-/// Workloads of a namespace of their own, each with a rule for where its pods may run.
+/// Random workloads in their own namespace, each with a different placement constraint.
 struct RandomWorkloads {
     private enum PlacementConstraint: CaseIterable {
-        /// No two pods share a node, as the members of a quorum have it.
+        /// Pod anti-affinity: no two pods share a node.
         case apart
-        /// The zones have the same number of pods.
+        /// Topology spread: the pods are spread evenly over the zones.
         case spread
-        /// Only the nodes of the special pool take them.
+        /// The pods run only on nodes of the special pool.
         case pool
-        /// The data of each pod lies on one machine.
+        /// Each pod has a volume that is local to one node.
         case localVolume
-        /// Each pod has a volume that every node reaches.
+        /// Each pod has a volume that every node can access.
         case volume
-        /// The controller makes other pods than those that run: only one zone takes them.
+        /// The pod template changes after the start, so replacement pods can run in only one zone.
         case changed
 
         var isOrdered: Bool { self != .spread && self != .pool }
@@ -46,7 +46,7 @@ struct RandomWorkloads {
         }
     }
 
-    /// One to three of the lab's workers.
+    /// Returns one to three random workers of the lab.
     mutating func someNodes() -> Set<String> {
         var left = (2...8).map { "node-\($0)" }
         return Set((0..<(1 + random.below(3))).map { _ in left.remove(at: random.below(left.count)) })
@@ -140,7 +140,7 @@ struct RandomWorkloads {
         return pod
     }
 
-    /// Bound to its claim from the start.
+    /// Returns a PersistentVolume that is already bound to its claim.
     private func volume(_ name: String, on node: String?) -> JSONObject {
         var spec: [String: Any] = [
             "capacity": ["storage": "1Gi"], "accessModes": ["ReadWriteOnce"], "storageClassName": "",

@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 extension Conformance {
-    /// A campaign that ends with moves of pods from full nodes to emptier ones.
+    /// Tests a run that ends by moving pods from full nodes to emptier nodes.
     @Suite(.resetsLab) struct RebalancingTests {
         private static let namespace = "random-uneven"
 
@@ -26,13 +26,13 @@ extension Conformance {
             }
         }
 
-        /// How many of the uneven pods are on the node with the most of them.
+        /// Returns the highest number of test pods on a single node.
         private func maxPodsPerNode(on lab: LabCluster) async throws -> Int {
             let pods = try await lab.request("GET", "/api/v1/namespaces/\(Self.namespace)/pods").objects("items")
             return Dictionary(grouping: pods) { $0.object("spec").string("nodeName") }.values.map(\.count).max() ?? 0
         }
 
-        /// A Deployment whose pods are all on these nodes, and fill the most of them.
+        /// Creates a Deployment whose pods all run on these nodes and use most of their CPU.
         private func crowd(_ full: [String], on lab: LabCluster) async throws {
             let others = lab.nodes.filter { !full.contains($0) }
             for node in others { try await lab.cordon(node, true) }

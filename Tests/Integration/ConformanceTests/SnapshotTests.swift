@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 extension Conformance {
-    /// `evenkeel snapshot` of a cluster with a real API server.
+    /// Runs `evenkeel snapshot` against a real API server.
     @Suite(.resetsLab) struct SnapshotTests {
         @Test func `an anonymous snapshot gives the waves of the live cluster`() async throws {
             let lab = try LabCluster.required()

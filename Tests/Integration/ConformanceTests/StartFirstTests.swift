@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 extension Conformance {
-    /// A Deployment of one pod that asks for its successor first, under a budget that allows no eviction.
+    /// Uses a single-replica Deployment that is annotated as start-first. Its PDB allows no eviction.
     @Suite(.resetsLab) struct StartFirstTests {
         private static let namespace = "random-single"
         private static let deploymentPath = "/apis/apps/v1/namespaces/\(namespace)/deployments/solo"
@@ -44,9 +44,9 @@ extension Conformance {
             }
         }
 
-        /// - Parameter pause: from the restart of the rollout on.
+        /// - Parameter pause: the time between the rollout restart and the kill.
         private func killAmidMove(_ run: KillableRun, on lab: LabCluster, after pause: Duration) async throws {
-            // Cancelled, and so killed, where this function ends.
+            // The process is cancelled, and so killed, when this function returns.
             async let _ = run.begin(state: "state") { _ in false }
             try await lab.until("the rollout is restarted") { try await mark(on: $0) == nil ? ["solo"] : [] }
             try await ContinuousClock().sleep(for: pause)
@@ -57,7 +57,7 @@ extension Conformance {
             return template.object("metadata").object("annotations").string("evenkeel.io/moved-pod")
         }
 
-        /// The node of the only pod.
+        /// Returns the node of the only pod.
         private func podNode(on lab: LabCluster) async throws -> String {
             let pod = try await lab.request("GET", Self.pods).objects("items").first
             return try #require(pod?.object("spec").string("nodeName"))
@@ -68,7 +68,7 @@ extension Conformance {
                 $0.object("spec").string("nodeName")
             }
             #expect(!places.isEmpty && !places.contains(node))
-            // Each restart leaves a ReplicaSet of its own.
+            // Each rollout restart creates one more ReplicaSet.
             let sets = "/apis/apps/v1/namespaces/\(Self.namespace)/replicasets"
             #expect(try await lab.request("GET", sets).objects("items").count == 2)
         }
@@ -103,17 +103,17 @@ extension Conformance {
     }
 }
 
-/// Asks every 100 ms whether a connection to a Service finds a pod, by what the cluster tells its load balancers. The lab's
-/// containers take no connection.
+/// Checks every 100 ms whether a Service has a ready endpoint. Reads the Endpoints object, because the lab's containers
+/// accept no connections.
 private actor EndpointProbe {
     private(set) var answers: [Bool] = []
     private let lab: LabCluster
     private let path: String
 
-    /// - Parameter endpoints: as `NAMESPACE/endpoints/SERVICE`.
+    /// - Parameter endpoints: the object, as `NAMESPACE/endpoints/SERVICE`.
     init(_ lab: LabCluster, _ endpoints: String) { (self.lab, path) = (lab, "/api/v1/namespaces/\(endpoints)") }
 
-    /// Until it is cancelled.
+    /// Probes until the task is cancelled.
     func run() async {
         while !Task.isCancelled {
             let start = ContinuousClock.now

@@ -2,10 +2,10 @@ import Foundation
 import Testing
 
 extension Conformance {
-    /// Operators that refuse the eviction of their pods, and move them themselves.
+    /// Simulates operators that deny the eviction of their pods with a webhook, and then move the pods themselves.
     @Suite(.resetsLab) struct WebhookTests {
         private static let codes = [400, 403, 422, 429, 500]
-        /// Takes only pods that tolerate its taint, so that few others are in the way.
+        /// This node has a taint, so few other pods run on it.
         private static let node = "node-8"
         private static let namespace = "random-guarded"
 
@@ -40,7 +40,7 @@ extension Conformance {
             #expect(try await lab.evictablePods(on: Self.node).isEmpty)
         }
 
-        /// Puts a pod for each code on the node.
+        /// Creates one pod on the node for each status code.
         private func fill(_ lab: LabCluster) async throws {
             for node in lab.nodes where node != Self.node { try await lab.setUnschedulable(true, node) }
             try await lab.create("/api/v1/namespaces", #"{"metadata":{"name":"\#(Self.namespace)"}}"#)

@@ -4,7 +4,7 @@ import Simulation
 import Testing
 
 extension Contract {
-    /// What the server says no to, and how.
+    /// Tests the status codes and reasons with which the API server rejects requests.
     struct APIErrorResponseTests {
         struct RejectedRequest: Sendable, CustomTestStringConvertible {
             var testDescription: String
@@ -16,8 +16,8 @@ extension Contract {
             var kind: String?
 
             /// - Parameters:
-            ///   - body: as JSON.
-            ///   - kind: what the refusal says that it is about, where it says so.
+            ///   - body: the request body, as JSON.
+            ///   - kind: the expected `details.kind` of the error, if it has one.
             init(
                 _ name: String,
                 _ status: Int,
@@ -120,7 +120,7 @@ extension Contract {
             let server = try APIServerUnderTest.required()
             let (method, path) = (refused.method, refused.path)
             let answer = try await server.send(method, path, type: refused.type, text: refused.body)
-            // Before 1.22 a patch that is no JSON had another code.
+            // Before Kubernetes 1.22, a patch with invalid JSON had a different status code.
             if server.version.minor < 22, refused.body == "{nonsense" {
                 #expect(answer.status >= 400, "\(answer.text)")
                 return
@@ -154,7 +154,7 @@ extension Contract {
                 #expect(try await server.delete(path, if: ["uid": "00000000-0000-0000-0000-000000000000"]) == 409)
                 #expect(try await server.delete(path, if: ["resourceVersion": "1"]) == 409)
                 var right: FakeAPIJSONValue = ["uid": .string(made.uid)]
-                // Nobody else writes to a lease.
+                // No controller writes to the Lease, so its resource version is still current.
                 if plural == "leases" { right["resourceVersion"] = .string(made.revision) }
                 #expect(try await server.delete(path, if: right) == 200)
                 if plural != "pods" { #expect(try await server.send("GET", path).status == 404) }
@@ -168,7 +168,7 @@ extension Contract {
             #expect(answer.reason == "Unauthorized")
         }
 
-        /// What somebody does, and what the refusal names of it.
+        /// Forbidden requests, and the words that each error message must contain.
         static let forbiddenRequests: [(method: String, path: String, clues: [String])] = [
             ("GET", "/api/v1/nodes", ["list", "nodes"]), ("GET", missing, ["get", "nodes"]),
             ("PATCH", node, ["patch", "nodes"]), ("POST", pod + "/eviction", ["create", "pods/eviction", "default"]),

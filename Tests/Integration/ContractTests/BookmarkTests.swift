@@ -2,9 +2,9 @@ import Simulation
 import Testing
 
 extension Contract {
-    /// Bookmarks: how a watch of something quiet keeps up with the cluster.
+    /// Tests watch bookmarks, which advance the resource version of a watch that has no events.
     struct BookmarkTests {
-        /// A real server sends one each minute, and shortly before the end of a watch with a time limit.
+        /// A real API server sends a bookmark every minute, and shortly before a watch times out.
         @Test func `a watch that allows bookmarks gets one before it times out`()
             async throws
         {
@@ -12,7 +12,7 @@ extension Contract {
                 let path = server.path(namespace, "configmaps")
                 let start = try await server.send("GET", path).json.revision
                 var bookmarks: [FakeAPIJSONValue] = []
-                // No one promises a bookmark, and a busy server may leave one out.
+                // Retry, because bookmarks are not guaranteed and a busy server may skip one.
                 for _ in 0..<5 where bookmarks.isEmpty {
                     async let writes: Void = writeElsewhere(server, namespace)
                     async let unasked = server.events(path, from: start, seconds: 4)
@@ -25,14 +25,15 @@ extension Contract {
                 #expect(bookmark["kind"] == "ConfigMap")
                 #expect(bookmark["spec"] == nil && bookmark.name.isEmpty, "nothing but a version")
                 #expect((Int(bookmark.revision) ?? 0) > (Int(start) ?? .max))
-                // A watch from a bookmark's version brings what comes after, and nothing of before.
+                // A watch that starts at the bookmark's version returns only later events.
                 try await server.create(path, ["metadata": ["name": "later"]])
                 let later = try await server.events(path, from: bookmark.revision, first: 1)
                 #expect(later.map { $0["object"]?.name } == ["later"])
             }
         }
 
-        /// What makes the cluster go on without an event for the watch: a server has nothing to say of a kind that rests.
+        /// Writes ConfigMaps in another namespace. This advances the resource version of the kind without an event for
+        /// the watch.
         private func writeElsewhere(_ server: APIServerUnderTest, _ namespace: String) async throws {
             let path = "/api/v1/namespaces/default/configmaps"
             for _ in 0..<8 {

@@ -3,9 +3,9 @@ import Simulation
 import Testing
 
 extension Contract {
-    /// The Eviction API: what it grants, what it refuses, and how one tells why.
+    /// Tests when the Eviction API grants or refuses an eviction, and how it reports the reason.
     struct EvictionTests {
-        /// Pods that nobody makes again, running on machines of the lab.
+        /// Creates pods without a controller, and waits until they are ready.
         @discardableResult
         private func createBarePods(
             _ names: String...,
@@ -119,7 +119,7 @@ extension Contract {
                     "/api/v1/namespaces/\(namespace)/pods/a/eviction",
                     ["apiVersion": .string(server.policy), "kind": "Eviction", "metadata": metadata]
                 )
-                // Before 1.22 the path's namespace was taken without a look at the body's.
+                // Before Kubernetes 1.22, the server ignored the namespace in the body.
                 if metadata["namespace"] != nil, server.version.minor < 22 { return }
                 #expect(answer.status == 400, "\(answer.text)")
             }

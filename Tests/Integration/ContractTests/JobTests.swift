@@ -2,7 +2,7 @@ import Simulation
 import Testing
 
 extension Contract {
-    /// Pods of Jobs, which have no scale that a budget could compare with.
+    /// Tests PDBs for pods of Jobs, which have no scale subresource.
     struct JobTests {
         @Test(arguments: [(minimum: 1, status: 201), (minimum: 2, status: 429)])
         func `an integer minAvailable works for the pods of a Job`(
@@ -23,7 +23,7 @@ extension Contract {
         ) async throws {
             try await inNamespace { server, namespace in
                 let pods = try await server.run("jobs", 2, in: namespace)
-                // The controller never comes to count it.
+                // Do not wait for the PDB status, because the controller never computes it.
                 try await server.create(server.path(namespace, "poddisruptionbudgets"), ManifestBuilder.budget(rule))
                 let answer = try await server.evict(namespace, pods[0].name)
                 #expect(answer.status == 429, "\(answer.text)")

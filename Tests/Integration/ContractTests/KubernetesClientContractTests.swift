@@ -8,7 +8,7 @@ import TestSupport
 import Testing
 
 extension Contract {
-    /// Evenkeel's own client against the server.
+    /// Tests Evenkeel's Kubernetes client against the API server.
     struct KubernetesClientContractTests {
         private func connected(
             _ config: Kubeconfig,
@@ -31,7 +31,7 @@ extension Contract {
             }
         }
 
-        /// A cluster has one lease.
+        /// The cases run one at a time, because they share the Lease of the cluster.
         @Test(.serialized, arguments: BackendContract.allCases)
         func `the client fulfills the backend contract`(rule: BackendContract) async throws {
             let time = AutoAdvancingClock(at: MonotonicWallClock().now, longest: .seconds(1))
@@ -93,7 +93,8 @@ extension Contract {
                     let node = try await server.send("GET", "/api/v1/nodes/\(name)").json
                     return node.taints.filter { !$0.hasPrefix("node.kubernetes.io/") }
                 }
-                // A new node has a taint of the server's, and who takes it away writes the whole list as it was before.
+                // Wait until the not-ready taint of the new node is gone. The controller that removes it overwrites the
+                // whole taint list.
                 try await server.until("the node to be taken in", "/api/v1/nodes") { nodes in
                     nodes.contains { $0.name == name && !$0.taints.contains("node.kubernetes.io/not-ready") }
                 }

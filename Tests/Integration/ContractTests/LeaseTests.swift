@@ -2,9 +2,9 @@ import Simulation
 import Testing
 
 extension Contract {
-    /// The lock.
+    /// Tests the Lease API, which Evenkeel uses to lock the cluster.
     struct LeaseTests {
-        /// `body` gets the lease's path and the lease as it was made.
+        /// Creates a Lease, and calls `body` with its path and the created object.
         private func onLease(_ body: (APIServerUnderTest, String, FakeAPIJSONValue) async throws -> Void) async throws {
             try await inNamespace { server, namespace in
                 let path = server.path(namespace, "leases")

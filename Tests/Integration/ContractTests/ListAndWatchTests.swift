@@ -3,9 +3,9 @@ import Simulation
 import Testing
 
 extension Contract {
-    /// Lists and watches.
+    /// Tests list and watch requests.
     struct ListAndWatchTests {
-        /// Leases are the cheapest objects there are.
+        /// Creates `count` Leases, the cheapest kind of object, and calls `body` with their collection path.
         private func onLeases(
             _ count: Int = 5,
             _ body: (APIServerUnderTest, String) async throws -> Void
@@ -152,7 +152,7 @@ extension Contract {
         @Test func `a watch from an expired version sends one 410 event and ends`() async throws {
             try await onLeases(1) { server, path in
                 let events = try await server.events(path, from: "1", seconds: 5)
-                // A server that has not compacted anything yet remembers everything.
+                // A real server that has not compacted its history yet still serves the old version.
                 if server.isReal, events.first?["type"] == "ADDED" { return }
                 #expect(events.map { $0["type"] } == ["ERROR"])
                 #expect(events.first?["object", "code"] == 410)
@@ -174,7 +174,7 @@ extension Contract {
             old["rv"] = 1
             let expired = Data(old.bytes).base64EncodedString().replacing("=", with: "")
             var answer = try await server.send("GET", "/api/v1/nodes?limit=1&continue=\(expired)")
-            // A real server forgets every few seconds here.
+            // The real test server compacts its history every few seconds, so wait for that.
             for _ in 0..<60 where answer.status == 200 {
                 try await ContinuousClock().sleep(for: .seconds(1))
                 answer = try await server.send("GET", "/api/v1/nodes?limit=1&continue=\(expired)")

@@ -2,7 +2,7 @@ import Simulation
 import Testing
 
 extension Contract {
-    /// Cordons and taints, as they are written.
+    /// Tests how patches change the cordon, annotations and taints of a node.
     struct NodePatchTests {
         @Test(arguments: [PatchFormat.merge, .strategic, .json])
         func `any patch type can cordon a node, and a controller adds and removes the taint`(
@@ -90,7 +90,7 @@ extension Contract {
         struct TaintCase: Sendable, CustomTestStringConvertible {
             var format: PatchFormat
             var patch: FakeAPIJSONValue
-            /// The keys afterwards; nil where the patch is invalid.
+            /// The taint keys after the patch. Nil if the patch is invalid.
             var keys: [String]?
 
             var testDescription: String { "\(format) \(patch.text)" }
@@ -99,7 +99,7 @@ extension Contract {
         private static let others: FakeAPIJSONValue = ["spec": ["taints": [["key": "c", "effect": "NoSchedule"]]]]
         private static let first: FakeAPIJSONValue = ["op": "remove", "path": "/spec/taints/0"]
 
-        /// Of a node with the taints a and b.
+        /// Patches for a node that has the taints `a` and `b`.
         static let taints = [
             TaintCase(format: .merge, patch: others, keys: ["c"]),
             TaintCase(format: .strategic, patch: others, keys: ["c"]),
@@ -136,7 +136,8 @@ extension Contract {
                 let answer = try await server.patch(path, change.patch, change.format)
                 #expect(answer.status == (change.keys == nil ? 422 : 200), "\(answer.text)")
                 if change.keys == nil { #expect(answer.reason == "Invalid") }
-                // A controller that takes the server's own taint off a new node may write the old list after us.
+                // Check the response of a valid patch. The controller that removes the not-ready taint may write the
+                // old list back later.
                 let node = try await change.keys == nil ? server.send("GET", path).json : answer.json
                 let keys = node.taints.filter { !$0.hasPrefix("node.kubernetes.io/") }
                 #expect(keys == change.keys ?? ["a", "b"])

@@ -2,7 +2,7 @@ import Simulation
 import Testing
 
 extension Contract {
-    /// What becomes of a node whose kubelet says that it is not ready.
+    /// Tests the taints of a node whose kubelet reports that it is not ready.
     struct NotReadyNodeTests {
         @Test func `a node that is not ready gets a NoSchedule taint and then a NoExecute taint`()
             async throws

@@ -2,7 +2,7 @@ import Simulation
 import Testing
 
 extension Contract {
-    /// How the controller counts a budget.
+    /// Tests how the disruption controller computes the status of a PDB.
     struct PDBStatusTests {
         struct PDBTestCase: Sendable, CustomTestStringConvertible {
             var rule: String

@@ -1,22 +1,22 @@
 import Simulation
 import Testing
 
-/// What the scheduler is asked, and where the pod may go.
+/// The scheduling test cases: each has a pod, three nodes, and the nodes on which the pod may run.
 extension Contract.SchedulingTests {
     struct SchedulingCase: Sendable, CustomTestStringConvertible {
         var name: String
-        /// Labels of three nodes, a, b and c.
+        /// The labels of the three nodes.
         var labels: [FakeAPIJSONValue] = []
         var taints: [[FakeAPIJSONValue]] = []
         var resources: [FakeAPIJSONValue] = []
         var cordoned: Set<Int> = []
-        /// Pods that run already: on which node, with which labels and spec.
+        /// The pods that already run, each with its node, labels and spec.
         var present: [(node: Int, labels: FakeAPIJSONValue, spec: FakeAPIJSONValue)] = []
         var spec: FakeAPIJSONValue = [:]
         var requests: FakeAPIJSONValue = [:]
         var ports: [FakeAPIJSONValue] = []
         var own: FakeAPIJSONValue = [:]
-        /// The nodes that will do; empty for none.
+        /// The indexes of the nodes on which the pod may run. Empty if it is unschedulable.
         var allowedNodes: Set<Int>
 
         var testDescription: String { name }
@@ -32,7 +32,7 @@ extension Contract.SchedulingTests {
         ["affinity": [kind: ["requiredDuringSchedulingIgnoredDuringExecution": rule]]]
     }
 
-    /// A node for which one of the expressions holds.
+    /// Returns a required node affinity that matches if any of the expressions holds.
     private static func on(
         _ expressions: (key: String, operation: String, values: [FakeAPIJSONValue])...
     ) -> FakeAPIJSONValue {
@@ -172,7 +172,7 @@ extension Contract.SchedulingTests {
         ),
     ]
 
-    /// A pod that wants so much of a resource, of which the nodes have more or less.
+    /// Returns a case in which the pod requests `wanted` of a resource, and the nodes have the given amounts.
     private static func need(
         _ name: String,
         _ wanted: FakeAPIJSONValue,
@@ -226,7 +226,7 @@ extension Contract.SchedulingTests {
         ),
     ]
 
-    /// A pod of the app `new`, where pods of an app run on some of the nodes already.
+    /// Returns a case with a pod of the app `new`, while pods of `app` already run on `nodes`.
     private static func interPodCase(
         _ name: String,
         _ app: String,

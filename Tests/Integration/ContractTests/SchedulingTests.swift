@@ -2,11 +2,11 @@ import Simulation
 import Testing
 
 extension Contract {
-    /// Where the scheduler puts a pod, and where it does not.
+    /// Tests on which nodes the scheduler places a pod.
     struct SchedulingTests {
         struct VolumeCase: Sendable, CustomTestStringConvertible {
             var testDescription: String
-            /// Zones that the volume can be reached from; nil for a claim without a volume.
+            /// The zones from which the volume is accessible. Nil for a claim without a volume.
             var zones: [FakeAPIJSONValue]?
             var hasClaim = true
             var allowedNodes: Set<Int>
@@ -75,7 +75,7 @@ extension Contract {
             testCase: SchedulingCase
         ) async throws { try await check(testCase) }
 
-        /// Holds the scheduler to a case on three nodes that only the namespace's pods choose.
+        /// Checks a case on three new nodes that only the pods of this test select.
         private func check(
             _ testCase: SchedulingCase,
             before: (APIServerUnderTest, String) async throws -> Void = { _, _ in },

@@ -3,14 +3,14 @@ import Simulation
 import Testing
 
 extension Contract {
-    /// Whether pods that are not ready may leave (`unhealthyPodEvictionPolicy`, Kubernetes 1.27 and later; the default since
-    /// then says the same as none).
+    /// Tests the eviction of unready pods under `unhealthyPodEvictionPolicy` (Kubernetes 1.27 and later). No policy
+    /// means `IfHealthyBudget`.
     struct UnhealthyPodTests {
         struct UnhealthyPodCase: Sendable, CustomTestStringConvertible {
             var policy: String?
-            /// How many of the three pods are ready; two must be.
+            /// How many of the three pods are ready. The PDB requires two.
             var ready: Int
-            /// What the eviction of one that is not ready meets.
+            /// The expected HTTP status for the eviction of an unready pod.
             var status: Int
 
             var testDescription: String { "\(policy ?? "no policy"): \(ready) ready of 3, 2 must be" }
@@ -24,7 +24,8 @@ extension Contract {
             UnhealthyPodCase(policy: "AlwaysAllow", ready: 1, status: 201),
         ]
 
-        /// The kubelets of a real control plane do not know the practice cluster's annotation. No server listens at port 1.
+        /// A container that never becomes ready, because nothing listens on port 1. Real kubelets ignore the fake
+        /// cluster's annotation.
         private static let containerWithFailingProbe: FakeAPIJSONValue = [
             "name": "main", "image": "registry.example.com/app:1",
             "readinessProbe": ["httpGet": ["host": "127.0.0.1", "port": 1]],
@@ -32,7 +33,7 @@ extension Contract {
 
         @Test(arguments: cases)
         func `the PDB's policy decides whether an unready pod can be evicted`(budget: UnhealthyPodCase) async throws {
-            // Older servers drop the field without a word, and hold such pods by the plain count.
+            // Older servers silently ignore the field.
             guard try APIServerUnderTest.required().version >= Version(major: 1, minor: 27) else { return }
             try await inNamespace { server, namespace in
                 let path = server.path(namespace, "pods")

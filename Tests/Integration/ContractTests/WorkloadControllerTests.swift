@@ -2,7 +2,7 @@ import Simulation
 import Testing
 
 extension Contract {
-    /// What the controllers do when a pod leaves.
+    /// Tests what the workload controllers do when a pod is evicted.
     struct WorkloadControllerTests {
         @Test(arguments: ["deployments", "replicasets", "replicationcontrollers"])
         func `an evicted pod gets a replacement with another name and UID`(plural: String) async throws {
@@ -56,7 +56,7 @@ extension Contract {
                     ManifestBuilder.workload("daemonsets", nil)
                 )
                 let path = server.path(namespace, "pods")
-                // The lab's eight machines but the three that are tainted; others' nodes may come and go.
+                // Three of the lab's eight nodes are tainted. Other tests may add and remove further nodes.
                 let pods = try await server.until("a pod on each", path) { pods in
                     Set([2, 3, 5, 6, 7].map { "node-\($0)" })
                         .isSubset(of: Set(pods.filter(\.isReady).compactMap(\.nodeName)))

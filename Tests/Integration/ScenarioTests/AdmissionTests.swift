@@ -38,14 +38,15 @@ struct AdmissionTests {
     }
 }
 
-/// Namespaces that enforce a Pod Security Standard: they leave the pods alone that they have, and take no such pod again.
+/// Namespaces that enforce a Pod Security Standard. Existing pods that violate it keep running, but their replacements
+/// are rejected.
 private enum PodSecurityCases {
     static func under(_ level: String, _ spec: FakeAPIJSONValue, of kind: String = "ReplicaSet") -> TestCluster {
         TestCluster(workers: 2).pod("shop/web-1", on: "w-1", of: kind, spec: spec)
             .object("Namespace", "shop", metadata: ["labels": ["pod-security.kubernetes.io/enforce": .string(level)]])
     }
 
-    /// What `baseline` refuses, with a word of the message.
+    /// Pod specs that `baseline` rejects, each with a word of the expected message.
     static let refused: [(spec: FakeAPIJSONValue, word: String)] = [
         (["hostNetwork": true], "hostNetwork"), (["hostPID": true], "hostPID"), (["hostIPC": true], "hostIPC"),
         (["volumes": [["name": "v", "hostPath": ["path": "/data"]]]], "hostPath"),
@@ -57,7 +58,7 @@ private enum PodSecurityCases {
         (SpecBuilder.main(["securityContext": [:], "ports": [["containerPort": 80, "hostPort": 80]]]), "hostPort"),
     ]
 
-    /// A namespace's level, what a container says of its rights, and whether the pod may leave.
+    /// The namespace's level, the container's `securityContext`, and whether the pod may be evicted.
     static let rights: [(level: String, context: FakeAPIJSONValue, mayLeave: Bool)] = [
         ("baseline", [:], true), ("baseline", ["capabilities": ["add": ["NET_BIND_SERVICE"], "drop": ["ALL"]]], true),
         ("restricted", [:], false), ("restricted", ["allowPrivilegeEscalation": false], false),
@@ -91,20 +92,22 @@ private enum PodSecurityCases {
     }
 }
 
-/// A quota that came after the pods of its namespace, or was lowered: they run on, and none of them is created again.
+/// Quotas that were added or lowered after the pods were created. The pods keep running, but their replacements are
+/// rejected.
 private enum ResourceQuotaCases {
-    /// Three pods of 100m in `shop`, each on a node of its own; on a fourth a finished one, and one of `other`.
+    /// Three pods of 100m in `shop`, on three nodes. A fourth node has a finished pod and a pod of the namespace
+    /// `other`.
     static func limited(_ quota: FakeAPIJSONValue) -> TestCluster {
         TestCluster(workers: 4).pods("shop/web", on: threeWorkers).pod("other/api", on: "w-4")
             .pod("shop/done", on: "w-4", of: "Job").with("done", "status.phase", "Succeeded")
             .object("ResourceQuota", "shop/team", ["spec": quota])
     }
 
-    /// A quota, and the resource in which three pods of 100m exceed it.
+    /// Quota specs, each with the resource in which three pods of 100m exceed it.
     static let quotas: [(spec: FakeAPIJSONValue, resource: String?)] = [
         (["hard": ["pods": "2"]], "pods"), (["hard": ["pods": "3"]], nil),
         (["hard": ["requests.cpu": "250m", "pods": "9"]], "cpu"), (["hard": ["cpu": "300m"]], nil),
-        // They ask for no memory, and secrets are no matter of pods.
+        // The pods request no memory, and a quota on secrets does not affect pods.
         (["hard": ["requests.memory": "0", "secrets": "0"]], nil),
         (["hard": ["pods": "2"], "scopes": ["BestEffort"]], nil),
     ]
@@ -115,7 +118,7 @@ private enum ResourceQuotaCases {
                 .given(limited(spec)).blocks(resource == nil ? [] : threeWorkers).of(.evictionForbidden)
                 .saying("…the quota team in \(resource ?? "")…").advising("…kubectl -n shop edit resourcequota team…")
         }
-        // The quota's own count of what containers may use at most.
+        // The usage of container limits is read from the quota's `status.used`.
         let limits = limited(["hard": ["limits.cpu": "3", "limits.memory": "6Gi"]])
         for (used, isExceeded) in [("4", true), ("3", false), ("2500m", false)] {
             PlanCase("a pod stays where the limits of containers exceed a quota: \(used) of 3")
@@ -128,9 +131,10 @@ private enum ResourceQuotaCases {
     }
 }
 
-/// Webhooks that must not fail and get no answer: the pods that they judge run on, and none of them is created again.
+/// Unreachable webhooks with `failurePolicy: Fail`. The matching pods keep running, but their replacements are
+/// rejected.
 private enum UnavailableWebhookCases {
-    /// One pod on `w-1` that a webhook judges. Not even the namespace of its Service is there.
+    /// One pod on `w-1` that matches a webhook. The webhook's Service and its namespace do not exist.
     static func matchedPod(_ fields: FakeAPIJSONValue = [:]) -> TestCluster {
         let usual: FakeAPIJSONValue = [
             "rules": [["apiGroups": [""], "operations": ["CREATE"], "resources": ["pods"]]],
@@ -148,7 +152,7 @@ private enum UnavailableWebhookCases {
         )
     }
 
-    /// Why the pod can be created without an answer.
+    /// Webhook settings with which the pod can be created although the webhook is down.
     static let exceptions: [FakeAPIJSONValue] = [
         ["failurePolicy": "Ignore"], ["clientConfig": ["url": "https://hooks.example/inject"]],
         ["namespaceSelector": ["matchLabels": ["mesh": "off"]]],
@@ -189,15 +193,15 @@ private enum UnavailableWebhookCases {
     }
 }
 
-/// Webhooks that must answer, and who answers them.
+/// Required webhooks that are served by a single pod.
 private enum SinglePodWebhookCases {
-    /// One pod on `w-1` behind a webhook.
+    /// One pod on `w-1` that serves a webhook.
     static func answering(_ request: String, _ fields: FakeAPIJSONValue = [:], pinned: Bool = false) -> TestCluster {
         TestCluster(workers: 2).pod("guard/hook", on: "w-1", pinned: pinned).service("guard/hook")
             .webhook("Validating", at: "guard/hook", for: request, fields.and(["failurePolicy": "Fail"]))
     }
 
-    /// Where it does not judge its own pods, the new pod can be created without the old one.
+    /// If the webhook does not match its own pods, the replacement can be created without the old pod.
     static let selections: [(fields: FakeAPIJSONValue, judgesItself: Bool, stopsAll: Bool)] = [
         ([:], true, true), (["objectSelector": [:]], true, true),
         (["namespaceSelector": ["matchLabels": ["kubernetes.io/metadata.name": "guard"]]], true, false),
@@ -223,7 +227,7 @@ private enum SinglePodWebhookCases {
             .given(answering("CREATE pods/binding"), answering("CREATE pods/*"), answering("CREATE */*")).only("w-1")
             .reports(.singleWebhookPod).saying("…the scheduler can place no pod")
 
-        // The node could never be uncordoned: that is a change which only this pod may let pass.
+        // The node could never be uncordoned, because only this pod can admit that update.
         let gate = answering("UPDATE nodes", pinned: true)
         PlanCase("who alone lets changes of nodes pass cannot wait for its own node, by no waiver either")
             .given(answering("UPDATE nodes")).only("w-1").takes(["w-1"])
@@ -232,7 +236,7 @@ private enum SinglePodWebhookCases {
             .given(gate).only("w-1").waiving(.pinnedPod, ["guard/hook"]).obstacles([.pinnedPod])
             .forced(["w-1"], ["guard/hook": "w-1"]).isRefused()
 
-        // One judges new objects, one completes them, and both may have the same name.
+        // A validating webhook and a mutating webhook may have the same name.
         for (name, subject) in [
             ("hook.example", "the webhook hook.example"), ("g.example", "2 webhooks, such as g.example"),
         ] {

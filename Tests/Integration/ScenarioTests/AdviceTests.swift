@@ -10,9 +10,9 @@ struct AdviceTests {
     }
 }
 
-/// What a finding advises has to last: operators take changes of their own objects back.
+/// A suggested fix must last, because operators revert changes to the objects that they manage.
 private enum DurableFixCases {
-    /// A workload of one pod, and what manages it.
+    /// A workload with one pod, and optionally the object that manages it.
     static func web(
         _ kind: String,
         app: String = "web",
@@ -33,7 +33,7 @@ private enum DurableFixCases {
             .given(web("ReplicationController", manager: "DeploymentConfig/k8s")).only("w-1").reports(.singleReplica)
             .advising("\(twice): kubectl -n shop scale deploymentconfig k8s --replicas=2")
 
-        // Rook writes the selector back, and an OSD has its data on a disk of the machine.
+        // Rook restores the node selector, and an OSD keeps its data on a local disk.
         let pinned: [(app: String, manager: String?, fix: String)] = [
             ("web", nil, "take kubernetes.io/hostname out of the pod's nodeSelector, if it can run elsewhere"),
             (
@@ -75,22 +75,23 @@ private enum DurableFixCases {
     }
 }
 
-/// Who is told to be down for a while, and what is advised against that.
+/// Which workloads get a downtime warning, and which fix is suggested.
 private enum SingleReplicaCases {
     @PlanCases static var cases: [PlanCase] {
-        // As `kubectl get nodes,pods` gives it.
+        // The snapshot has only nodes and pods, as from `kubectl get nodes,pods`.
         for kind in ["ReplicaSet", "StatefulSet", "Cluster"] {
             let one = TestCluster(workers: 3).pod("shop/web-1", on: "w-1", of: kind)
             PlanCase("a workload that the snapshot does not hold has as many replicas as pods: \(kind)")
                 .given(one).takes(count: 3).reports(.singleReplica, times: 1)
                 .given(one.pod("shop/web-2", on: "w-2", of: kind)).takes(count: 3).never(.singleReplica)
         }
-        // Want of room can be mended.
+        // A lack of capacity can be fixed, so it is an obstacle.
         PlanCase("the only pod of such a workload does not wait for its node either where room is short")
             .given(TestCluster().nodes(["w-1"], cpu: "8").nodes(["w-2"]).pod("shop/big", on: "w-1", cpu: "6"))
             .only("w-1").obstacles([.noCapacity])
 
-        // Two databases with disks of the only server keep it in service, as its PDB lets one of them go.
+        // Two database pods are pinned to the only control-plane node. Their PDB allows one eviction, so the node stays
+        // in service.
         let slow = SpecBuilder.grace(3600).and(["volumes": [["name": "tmp", "emptyDir": [:]]]])
         let held = TestCluster(workers: 1).nodes(["cp-1"], labels: TestLabels.controlPlane)
             .controller("StatefulSet", "shop/db", replicas: 2).budget("shop/db", ["maxUnavailable": 1])
@@ -101,8 +102,8 @@ private enum SingleReplicaCases {
             .finds(times: 3) { $0.severity == .warning && $0.pod != nil }.each { $0.pod?.name == "wiki-x" }
             .then { $0.expect("rules", $0.findings.map(\.rule), [.slowShutdown, .singleReplica, .emptyDirectory]) }
 
-        // Its manifest says that the controller of Calico, for example, must not run twice. What the webhook's users notice says
-        // more than that it is down.
+        // `Recreate` means that the pod must not run twice, as with the Calico controller. The webhook finding replaces
+        // the less specific single-replica finding.
         for (strategy, mayRunTwice) in [("Recreate", false), ("RollingUpdate", true)] {
             let web = TestCluster(workers: 2)
                 .controller("Deployment", "shop/web", spec: ["strategy": ["type": .string(strategy)]])
@@ -118,9 +119,9 @@ private enum SingleReplicaCases {
     }
 }
 
-/// Servers of Vault and OpenBao, which keep the key to their data in memory only.
+/// Vault and OpenBao servers, which keep their encryption key only in memory.
 private enum SealedVaultCases {
-    /// Three servers as their chart makes them, each on a node of its own.
+    /// Three servers on three nodes, labeled as by their Helm chart.
     static func servers(_ app: String, manager: String? = nil) -> TestCluster {
         let labels = ["app.kubernetes.io/name": app, "component": "server"]
         return TestCluster(workers: 3).controller("StatefulSet", "safe/x", replicas: 3, manager: manager)
@@ -133,7 +134,7 @@ private enum SealedVaultCases {
                 .given(servers(app)).takes(count: 3).reports(.sealedVault, times: 1)
                 .advising("…: kubectl -n safe exec -ti x-0 -- \(program) operator unseal")
         }
-        // Bank-Vaults has a pod beside them that unseals them.
+        // The Bank-Vaults operator unseals its servers automatically.
         PlanCase("an injector is no server, and an operator unseals its servers itself")
             .given(servers("vault-agent-injector"), servers("vault", manager: "Vault/vault"))
             .takes(count: 3).never(.sealedVault)

@@ -23,7 +23,7 @@ struct CanaryTests {
     }
 
     @Test func `a canary whose nodes cannot be drained together takes several waves before larger ones`() throws {
-        // The first node that can leave is alone in its zone.
+        // The first node that can be drained is the only node in its zone.
         let situation = TestCluster().each(
             ["a": ["w-1"], "b": ["w-2", "w-3", "w-4", "w-5"]].sorted { $0.key < $1.key }
         ) {
@@ -43,7 +43,7 @@ struct CanaryTests {
         #expect(try situation.violations(against: plan) == [])
         plan.waves = [first, wave(2, ["w-2", "w-3"], isCanary: true)]
         #expect(try situation.violations(against: plan) == [.wave(.canaryTooBig(3, limit: 2), wave: 2)])
-        // Earlier releases made such plans.
+        // Earlier releases made plans with a canary that is too small. These plans stay valid.
         plan.waves = [first, wave(2, ["w-2", "w-3", "w-4"], isCanary: false)]
         #expect(try situation.violations(against: plan) == [])
     }

@@ -2,12 +2,13 @@ import Planning
 import Simulation
 import Testing
 
-/// Devices that pods get by ResourceClaims, or by an extended resource that a driver serves.
+/// Tests devices that pods get through ResourceClaims, or through an extended resource that a DRA driver provides.
 struct DeviceTests {
     @Test(arguments: cases)
     func `a pod moves only to a node that has its devices`(_ example: PlanCase) throws { try example.check() }
 
-    /// `gpu-1` and `gpu-2` with devices of the given models, `cpu-1` without; `ai/infer-1` on `gpu-1` claims one.
+    /// `gpu-1` and `gpu-2` have devices of the given models, and `cpu-1` has none. `ai/infer-1` on `gpu-1` claims one
+    /// device.
     static func inference(
         _ first: [String] = ["A"],
         beside second: [String] = ["A"],
@@ -22,7 +23,7 @@ struct DeviceTests {
             .podWithClaim("infer-1", on: "gpu-1", request, version)
     }
 
-    /// A selector, the models on `gpu-2`, and whether one of them will do.
+    /// A selector, the device models on `gpu-2`, and whether one of them fits.
     static let models: [(selector: String, models: [String], fits: Bool)] = [
         (#"device.attributes["gpu.example"].model == "A""#, ["A", "B"], true),
         (#"device.attributes["gpu.example"].model == "A""#, ["B", "B"], false),
@@ -32,7 +33,7 @@ struct DeviceTests {
 
     static let memory = #"device.capacity["gpu.example"].memory.compareTo"#
 
-    /// A selector, the memory of the device on `gpu-2`, and whether that will do. The one in use has 80 GiB.
+    /// A selector, the memory of the device on `gpu-2`, and whether it fits. The device in use has 80 GiB.
     static let sizes: [(selector: String, size: FakeAPIJSONValue, fits: Bool)] = [
         (#"\#(memory)(quantity("40Gi")) >= 0"#, "48Gi", true),
         ("device.capacity['gpu.example'].memory.compareTo(quantity('40Gi')) >= 0", "24Gi", false),
@@ -94,13 +95,13 @@ struct DeviceTests {
 }
 
 extension PlanCase {
-    /// The pod of `gpu-1` goes to `gpu-2`; or else it stays, or waits for its node.
+    /// If true, expects that the pod on `gpu-1` moves to `gpu-2`. If false, the pod stays or waits for its node.
     fileprivate func findsDevice(_ isSo: Bool) -> PlanCase {
         isSo ? only("gpu-1").moves(to: ["gpu-2"]) : only("gpu-1").holds { $0.moves.allSatisfy { $0.to == $0.from } }
     }
 }
 
-/// The versions of the API write a request and a device in different ways.
+/// Builds DRA objects. Requests and devices have a different format in `v1beta1`.
 extension TestCluster {
     fileprivate func slice(_ models: [String], of node: String, _ version: String) -> TestCluster {
         let devices = models.enumerated().map { index, model -> FakeAPIJSONValue in
@@ -117,7 +118,7 @@ extension TestCluster {
         return object("ResourceSlice", "slice-\(node)", api: "resource.k8s.io/\(version)", ["spec": spec])
     }
 
-    /// A pod, and its claim that has got a device of the node.
+    /// Adds a pod and its ResourceClaim, which is allocated a device of the node.
     fileprivate func podWithClaim(
         _ name: String,
         on node: String,

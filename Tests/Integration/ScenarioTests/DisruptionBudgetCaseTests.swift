@@ -38,7 +38,7 @@ struct DisruptionBudgetCaseTests {
 
 private let three = TestCluster(workers: 3)
 
-/// Budgets and the pods under them as strangers' clusters have them.
+/// PDBs and their pods, as they occur in real clusters.
 private enum DisruptionBudgetCases {
     static func trio(_ id: String, _ spec: FakeAPIJSONValue = [:]) -> TestCluster {
         three.statefulSet(id, replicas: 3).pods(id, on: threeWorkers, of: "StatefulSet", spec: spec)
@@ -68,7 +68,7 @@ private enum DisruptionBudgetCases {
             .given(led.budget("shop/leader", ["minAvailable": 1])).obstacle().of(.impossibleBudget)
             .saying("…wants 1 healthy of 1…").advising("let another pod of StatefulSet shop/pg take over…")
 
-        // Who only changes the budget or the replicas finds it spent.
+        // With a broken pod, changing only the PDB or the replicas would still allow no eviction.
         let web = three.workload("shop/web", on: twoWorkers)
         let tight = web.budget("shop/web", ["minAvailable": 2])
         let raise = "raise the replicas to 3 (with an autoscaler: its minReplicas), or lower minAvailable"
@@ -98,7 +98,7 @@ private enum DisruptionBudgetCases {
         PlanCase("of two budgets that select a pod, each that lets nothing go is told at once")
             .given(twice).only("w-1").obstacles(only: [.twoBudgets, .impossibleBudget]).blocks(["w-1", "w-1", "w-1"])
 
-        // The first pod would wait for the node, and its budget keeps the second one there for ever.
+        // The first pod would wait for its node, so the PDB would never allow the eviction of the second pod.
         let pinned = three.controller("StatefulSet", "shop/x", replicas: 2)
             .each(["shop/x-1", "shop/x-2"]) { $0.pod($1, on: "w-1", of: "StatefulSet", pinned: true) }
         let waits = ["shop/x-1": "w-1", "shop/x-2": "w-1"]
@@ -110,9 +110,9 @@ private enum DisruptionBudgetCases {
     }
 }
 
-/// Budgets that operators make, and lift when a node is cordoned.
+/// PDBs that an operator creates, and relaxes when a node is cordoned.
 private enum OperatorManagedPDBCases {
-    /// Whose budget it is, and what that selects.
+    /// The managing operators, each with the labels that its PDB selects.
     static let operators: [(name: String, labels: [String: String])] = [
         ("Longhorn", ["longhorn.io/component": "instance-manager", "longhorn.io/node": "x"]),
         ("KubeVirt", ["kubevirt.io/created-by": "x"]),
@@ -127,7 +127,8 @@ private enum OperatorManagedPDBCases {
         ("Rook", ["topology-location-host": "x"]), ("Portworx", ["operator.libopenstorage.org/node-name": "x"]),
     ]
 
-    /// Poolers, connectors, exporters, gateways, and what serves the operator itself.
+    /// Selectors of PDBs that no operator relaxes: for poolers, connectors, exporters, gateways, and the operator's own
+    /// pods.
     static let ordinary: [[String: String]] = [
         ["cnpg.io/poolerName": "x"], ["cnpg.io/cluster": "x", "cnpg.io/podRole": "pooler"],
         ["k8s.enterprisedb.io/poolerName": "x"],
@@ -144,7 +145,7 @@ private enum OperatorManagedPDBCases {
         (["cluster-name": "x", "critical-operation": "true"], "that label is gone from its pods"),
     ]
 
-    /// Pods with these labels, under a budget that wants all of them.
+    /// Pods with these labels, under a PDB that requires all of them.
     static func protectedPods(
         _ labels: [String: String],
         on nodes: [String] = threeWorkers,
@@ -190,7 +191,7 @@ private enum OperatorManagedPDBCases {
                 .advising("wait until \(end), and plan again")
         }
 
-        // Since its 1.18.3, Rook writes an expression where a label was.
+        // Since version 1.18.3, Rook uses `matchExpressions` instead of `matchLabels`.
         let osds = three.each(1...6) {
             $0.pod(
                 "storage/osd-\($1)",
@@ -205,7 +206,7 @@ private enum OperatorManagedPDBCases {
         PlanCase("the storage pods of a node go together, however Rook selects them")
             .given(osds, osds.with("osd", "spec.selector", expression)).obstacles([]).takes(count: 3)
 
-        // Its pooler bears the name of the cluster too, and cannot take over.
+        // The pooler pod also has the cluster's label, but cannot become the primary.
         for domain in ["cnpg.io", "k8s.enterprisedb.io"] {
             let alone = protectedPods(
                 ["\(domain)/cluster": "x", "\(domain)/instanceRole": "primary"],
@@ -218,7 +219,7 @@ private enum OperatorManagedPDBCases {
                 .never(.unknownController)
         }
 
-        // An operator's budget that leaves room for one pod is nobody's but the API server's while a pod is broken.
+        // An operator's PDB that normally allows one eviction is an ordinary PDB. A broken pod uses it up.
         for labels in [["app": "rook-ceph-mon"], ["strimzi.io/name": "c-kafka"], ["cnpg.io/instanceRole": "replica"]] {
             let members = three.each(1...3) {
                 $0.pod("db/x-\($1)", on: "w-\($1)", of: "StatefulSet/x-\($1)", app: "x", ready: $1 < 3, labels: labels)
@@ -230,14 +231,14 @@ private enum OperatorManagedPDBCases {
     }
 }
 
-/// Workloads without a budget, and room elsewhere.
+/// Workloads without a PDB, in a cluster with free capacity.
 private enum DefaultBudgetCases {
     static func members(of kind: String, on nodes: [String], restart: FakeAPIJSONValue = "Always") -> TestCluster {
         TestCluster(workers: 4).pods("db/x", on: nodes, of: kind, spec: ["restartPolicy": restart])
     }
 
     @PlanCases static var cases: [PlanCase] {
-        // One pod of the old version and one of the new, as in the middle of a canary: one serves while the other moves.
+        // One old pod and one new pod, as during a canary release. One pod serves while the other moves.
         for (part, whole) in [("ReplicaSet", "Rollout"), ("ReplicationController", "DeploymentConfig")] {
             let canary = TestCluster(workers: 4).each(zip(["shop/web-old", "shop/web-new"], twoWorkers)) {
                 $0.controller(part, $1.0, app: "web", manager: "\(whole)/web")
@@ -259,9 +260,9 @@ private enum DefaultBudgetCases {
     }
 }
 
-/// Single pods of several workloads that stand behind one Service, or belong to one object of an operator.
+/// Single-pod workloads that are behind one Service, or that belong to one custom resource of an operator.
 private enum ServiceGroupCases {
-    /// The workloads `shop/keeper-a`, `-b` and `-c` behind one Service, each pod on a node of its own.
+    /// The workloads `shop/keeper-a`, `-b` and `-c` behind one Service, each on a different node.
     static func quorum(of kind: String = "StatefulSet", pinned: Bool = false) -> TestCluster {
         three.service("shop/keeper").each(zip(["a", "b", "c"], threeWorkers)) { situation, member in
             let (id, labels) = ("shop/keeper-\(member.0)", ["member": member.0])
@@ -270,9 +271,9 @@ private enum ServiceGroupCases {
         }
     }
 
-    /// As Crunchy's operator runs a database, and Rook the managers of Ceph.
+    /// Three single-pod StatefulSets under one PDB, like a Crunchy database or Rook's Ceph managers.
     ///
-    /// - Parameter apps: what each of the three workloads runs.
+    /// - Parameter apps: the app of each of the three workloads.
     static func system(of apps: [String], keeping least: FakeAPIJSONValue, pinned: Bool = false) -> TestCluster {
         let labels = ["cluster": "pg"]
         return three.budget("shop/pg", ["minAvailable": least], selecting: labels).each(0...2) { situation, number in
@@ -283,7 +284,7 @@ private enum ServiceGroupCases {
         }
     }
 
-    /// Two workloads of one manager, whose pods may run on their own nodes only.
+    /// Two workloads of one manager, whose pods are pinned to their nodes.
     static func pair(_ kind: String, _ names: [String], manager: String) -> TestCluster {
         TestCluster(workers: 2).each(zip(names, twoWorkers)) {
             $0.controller(kind, "shop/\($1.0)", app: "store", manager: manager)
@@ -318,7 +319,7 @@ private enum ServiceGroupCases {
             .given(quorum(of: "ReplicaSet")).inCluster { $0.serviceGroups.isEmpty }
             .given(quorum(of: "ReplicaSet").with("keeper-a-0", "status.conditions", [SpecBuilder.ready("False")]))
             .only("w-2", "w-3").takes(count: 2)
-        // PD: as TiDB's operator makes its members.
+        // PD is the kind that the TiDB operator uses for its members.
         PlanCase("a quorum of single pods never leaves at once, also where each has an unknown controller")
             .given(quorum(), quorum(of: "PD")).maxOut(3).takes(count: 3).inEachWave { $0.moves.count <= $0.rounds }
             .given(quorum(pinned: true)).maxOut(3).waves(ofSizes: [1, 1, 1])
@@ -328,7 +329,7 @@ private enum ServiceGroupCases {
         PlanCase("single pods are missed if all may leave at once, or if they do different work")
             .given(system(of: ["pg", "pg", "pg"], keeping: 0), system(of: ["pg", "pooler", "backup"], keeping: 1))
             .reports(.singleReplica, times: 3)
-        // As the monitors of Ceph do, which Rook ties to their nodes.
+        // Example: Ceph monitors, which Rook pins to their nodes.
         for least in [1, 0] {
             PlanCase("a member that waits for its node is away, and down only if all may be: \(least) must stay")
                 .given(system(of: ["mon", "mon", "mon"], keeping: FakeAPIJSONValue(least), pinned: true)).takes(
@@ -336,7 +337,7 @@ private enum ServiceGroupCases {
                 )
                 .reports(.pinnedPod, times: 3).each { ($0.outage != nil) == (least == 0) }
         }
-        // As the leaders and followers of a Redis cluster, and the monitors of Ceph.
+        // Examples: the leaders and followers of a Redis cluster, and Ceph monitors.
         for kind in ["StatefulSet", "Deployment"] {
             PlanCase("workloads of one object of an operator are never down together: \(kind)")
                 .given(pair(kind, ["leader", "follower"], manager: "Store/one")).maxOut(2).waves(ofSizes: [1, 1])
@@ -346,7 +347,8 @@ private enum ServiceGroupCases {
     }
 }
 
-/// A LeaderWorkerSet of two groups, `ai/llm-0` and `ai/llm-1`, of a leader and a worker each, on four of five nodes.
+/// A LeaderWorkerSet with the groups `ai/llm-0` and `ai/llm-1`, on four of five nodes. Each group has a leader and a
+/// worker.
 private enum LeaderWorkerSetCases {
     static func both(pinned: Bool = false) -> TestCluster {
         TestCluster(workers: 5).controller("StatefulSet", "ai/llm", replicas: 2).each(0...1) { situation, group in

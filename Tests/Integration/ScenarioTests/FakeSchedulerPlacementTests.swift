@@ -4,7 +4,7 @@ import Simulation
 import TestSupport
 import Testing
 
-/// What the witness places, the practice cluster's scheduler takes: random clusters with claims and volume limits.
+/// Tests that the fake scheduler accepts the planned placements, on random clusters with claims and volume limits.
 struct FakeSchedulerPlacementTests {
     private static let blocks = TestThoroughness.cases(1, of: 8)
 
@@ -23,12 +23,12 @@ struct FakeSchedulerPlacementTests {
                 replay.finish(wave)
             }
         }
-        // A suite in which nothing moves would prove nothing.
+        // The test would prove nothing if no pod moved.
         #expect(moves > TestThoroughness.cases(0, of: 20))
     }
 }
 
-/// A practice cluster whose nodes leave as planned, each pod steered to where its witness says.
+/// A fake cluster whose nodes are drained as planned. Each pod is steered to its planned target node.
 private struct WaveReplay {
     let seed: UInt64
     private var cluster: FakeKubernetes
@@ -76,7 +76,7 @@ private struct WaveReplay {
         cluster.create(Self.object("ResourceSlice", name, ["spec": spec]))
     }
 
-    /// One pod, with a volume of its own, a device, both or neither.
+    /// Adds a single-pod Deployment with a volume, a device, both or neither.
     private mutating func addApp(_ name: String) {
         var spec: FakeAPIJSONValue = [:]
         if below(2) == 0 {
@@ -99,7 +99,7 @@ private struct WaveReplay {
         cluster.create(.deployment("default", name, replicas: 1, pod: FakePodTemplate(cpu: cpu, spec: spec)))
     }
 
-    /// The next wave of a plan for the nodes that are left, if there is one.
+    /// Plans the remaining nodes and returns the first wave. Nil if there is none.
     mutating func nextWave() throws -> Wave? {
         var situation = TestCluster()
         for kind in ResourceKind.allCases {
@@ -115,9 +115,9 @@ private struct WaveReplay {
         return plan.waves.first
     }
 
-    /// Evicts the pod while only the wave's witness is open to it.
+    /// Deletes the pod while all nodes except its planned target are cordoned.
     ///
-    /// - Returns: where what replaces it runs.
+    /// - Returns: the node of the replacement pod.
     mutating func carryOut(_ move: PlannedMove, of wave: Wave) -> String? {
         for (key, _) in cluster.objects(.node) { cordon(key.name, key.name != move.to) }
         let app = move.pod.name.split(separator: "-").prefix(2).joined(separator: "-")

@@ -9,7 +9,7 @@ struct ForbiddenEvictionTests {
         try example.check()
     }
 
-    /// Who has cordoned the node, which run asks, and whether the pod holds the node.
+    /// The owner of the cordon, the run that plans, and whether the pod blocks the node.
     static let cordons: [(owner: String, run: String?, holds: Bool)] = [
         ("run-1", "run-1", false), ("run-1", nil, true), ("kim@bastion", "run-1", true), ("kim@bastion", nil, true),
     ]
@@ -54,21 +54,21 @@ struct ForbiddenEvictionTests {
 private let three = TestCluster(workers: 3)
 
 extension TestCluster {
-    /// `w-1` is cordoned by Evenkeel.
+    /// Cordons `w-1` through Evenkeel, with this owner.
     fileprivate func cordoned(by owner: String) -> TestCluster {
         with("w-1", "metadata.annotations", [Node.cordonOwnerAnnotation: .string(owner)])
             .with("w-1", "spec.unschedulable", true)
     }
 
-    /// Somebody needs the node, or that of the pod, for a time.
+    /// Sets the hold annotation on a node or a pod.
     fileprivate func holding(_ name: String, until end: String) -> TestCluster {
         with(name, "metadata.annotations", [MaintenanceHold.annotation: .string(end)])
     }
 }
 
-/// What people write on their pods and nodes.
+/// Annotations that users set on pods and nodes to prevent a disruption.
 private enum DoNotDisruptCases {
-    /// An annotation, its value, the kind of the pod's controller, and what the plan makes of it.
+    /// An annotation, its value, the kind of the pod's controller, and the expected severity.
     static let annotations: [(key: String, value: String, kind: String, severity: Finding.Severity?)] = [
         ("karpenter.sh/do-not-disrupt", "true", "ReplicaSet", .obstacle),
         ("karpenter.sh/do-not-evict", "true", "Job", .obstacle),
@@ -78,7 +78,7 @@ private enum DoNotDisruptCases {
         ("cluster-autoscaler.kubernetes.io/safe-to-evict", "true", "Job", nil),
     ]
 
-    /// Plans are made at the very beginning of 1970.
+    /// Hold values, and whether they are in effect. The plans are made at the start of 1970.
     static let ends: [(text: String, holds: Bool)] = [
         ("1970-01-02 month-end run, Kim", true), ("1970-01-01T00:30Z", true), ("1969-12-31T23:59:00Z", false),
         ("1969-12-30 over", false), ("until Kim is done", true),
@@ -91,7 +91,7 @@ private enum DoNotDisruptCases {
                 .takes(severity == .obstacle ? [] : ["w-1"])
                 .reports(.evictionForbidden, times: severity == nil ? 0 : 1).each { $0.severity == severity }
         }
-        // Its next pod has another name, and the same annotation.
+        // The replacement pod would have another name, but the same annotation.
         let vetoed = three.pod("shop/web-1", on: "w-1", annotations: ["karpenter.sh/do-not-disrupt": "true"])
         PlanCase("the waiver that is proposed names the workload").given(vetoed).obstacle().waivable(as: "shop/web")
         for subject in ["shop/web", "shop/web-1", "w-1"] {
@@ -117,7 +117,7 @@ private enum DoNotDisruptCases {
         PlanCase("a node that an autoscaler may delete later is held too")
             .given(TestCluster(workers: 2).holding("w-1", until: "1970-01-03").with("w-1", "spec.taints", [taint]))
             .takes(["w-2"])
-        // Left by a run that was given up, or by `evenkeel cordon`: a new run would only wait for it.
+        // An aborted run or `evenkeel cordon` leaves such a cordon. A new run would only wait for it.
         PlanCase("a node that somebody has cordoned by Evenkeel is theirs, and the command that gives it back is named")
             .given(TestCluster(workers: 2).cordoned(by: "kim@bastion")).obstacle().on("w-1")
             .saying("w-1 was cordoned by kim@bastion")
@@ -125,7 +125,7 @@ private enum DoNotDisruptCases {
     }
 }
 
-/// Pods that would not come back, or would come back to where they were.
+/// Pods that would not be recreated, or that would be recreated on the same node.
 private enum PodRecreationCases {
     static func single(_ kind: String, template: FakeAPIJSONValue = [:], status: FakeAPIJSONValue = [:]) -> TestCluster
     {
@@ -137,7 +137,7 @@ private enum PodRecreationCases {
         single(kind, status: ["conditions": [["type": "ReplicaFailure", "status": status, "reason": "FailedCreate"]]])
     }
 
-    /// Work for the scheduler `volcano`, a website that asks for none, and a program that may be this scheduler.
+    /// A pod for the scheduler `volcano`, a pod for the default scheduler, and a program that may be `volcano`.
     static func scheduled(beside program: String, ready: Bool) -> TestCluster {
         three.workload("batch/train", on: ["w-1"], of: "StatefulSet").with("train-0", "spec.schedulerName", "volcano")
             .workload("shop/web", on: ["w-2"], of: "StatefulSet")
@@ -145,7 +145,7 @@ private enum PodRecreationCases {
             .pod("system/\(program)-0", on: "w-3", of: "StatefulSet", app: "scheduler", ready: ready)
     }
 
-    /// The first pod of three is told to end, on a machine that may be dead.
+    /// The first of three pods is terminating, on a node that may be dead.
     static func ending(on state: String, lastReport: FakeAPIJSONValue) -> TestCluster {
         three.nodes(["w-0"], status: ["conditions": [SpecBuilder.ready(state).and(["lastHeartbeatTime": lastReport])]])
             .controller("StatefulSet", "db/x", replicas: 3)
@@ -207,7 +207,7 @@ private enum PodRecreationCases {
     }
 }
 
-/// Pods that may take long to end, or have been told to end and are still there.
+/// Pods with a long grace period, and pods that are stuck in Terminating.
 private enum SlowShutdownCases {
     static let noon: FakeAPIJSONValue = "2026-11-23T12:00:00Z"
 
@@ -215,7 +215,7 @@ private enum SlowShutdownCases {
         Instant(milliseconds: 1_795_435_200_000) + .seconds(60 * minutes)
     }
 
-    /// A pod on `w-1` whose grace was over at noon, so many minutes ago.
+    /// A pod on `w-1` whose grace period ended at noon, this many minutes ago.
     static func stuck(
         for minutes: Int,
         finalizers: FakeAPIJSONValue = [],
@@ -240,7 +240,7 @@ private enum SlowShutdownCases {
             .given(slow("StatefulSet", grace: 7200)).only("w-1").obstacle().of(.slowShutdown)
             .saying("game/x-1 may take 2 h to end, and a drain is given 30 min")
             .given(slow("StatefulSet", grace: 7200)).only("w-1").waiving(.slowShutdown, ["game/x"]).takes(["w-1"])
-        // RabbitMQ's operator gives its brokers a week, and they mostly need seconds.
+        // The RabbitMQ operator gives its brokers a grace period of one week, but they usually need seconds.
         PlanCase("a pod that is never to be killed does not hold its node")
             .given(slow("StatefulSet", grace: 604_800)).only("w-1").takes(["w-1"]).reports(.slowShutdown).withSeverity(
                 .warning
@@ -248,13 +248,13 @@ private enum SlowShutdownCases {
             .given(slow("StatefulSet", grace: 86_399)).only("w-1").takes([]).reports(.slowShutdown).withSeverity(
                 .obstacle
             )
-        // The router of OpenShift has an hour for its last connections, and mostly needs seconds.
+        // The OpenShift router has one hour to finish its connections, but usually needs seconds.
         PlanCase("a pod that is replaced while it ends does not hold its node, however long it may take")
             .given(slow("ReplicaSet", grace: 3600)).only("w-1").takes(["w-1"]).reports(.slowShutdown).withSeverity(
                 .warning
             )
             .saying("…the drain of w-1 fails if it takes longer than 30 min")
-        // A StatefulSet makes the next pod once the old one is gone, and a ReplicaSet at once.
+        // A StatefulSet creates the replacement pod only after the old pod is gone. A ReplicaSet creates it at once.
         for (kind, allowed, isLong) in [("StatefulSet", 1, true), ("StatefulSet", 2, false), ("ReplicaSet", 1, false)] {
             let pair = three.controller(kind, "game/x", replicas: 2)
                 .pods("game/x", on: ["w-1", "w-1"], of: kind, spec: SpecBuilder.grace(1200))

@@ -7,12 +7,13 @@ import Simulation
 import TestSupport
 import Testing
 
-/// What Evenkeel makes of every sample cluster, as it was recorded: waves, findings by their ids, and simulated nights.
+/// Compares the waves, findings and simulated runs of every sample cluster with golden files.
 ///
-/// A change of the planner shows here what else it changes. `EVENKEEL_RECORD=1` records anew what was looked through.
+/// These tests show the side effects of a planner change. After reviewing the differences, update the files with
+/// `EVENKEEL_RECORD=1`.
 struct GoldenPlanTests {
     private static let now = Instant(milliseconds: 1_798_000_000_000)
-    /// Of each sample: some 200 in all.
+    /// The number of simulated runs per sample cluster. That is about 200 in total.
     private static let simulatedRunCount = 4
 
     @Test(arguments: SampleClusters.names)
@@ -32,15 +33,15 @@ struct GoldenPlanTests {
     }
 }
 
-/// The outcomes for one cluster, a line each.
+/// The results for one cluster, one per line.
 private struct PlanTranscript {
     private let cluster: Cluster
     private var lines: [String] = []
-    /// Most findings are the same whatever is planned.
+    /// The findings that are already recorded. Most findings are the same in every kind of plan.
     private var recordedFindings: Set<String> = []
-    /// What findings say that can only be said in English.
+    /// The finding texts that have no Korean translation.
     private(set) var untranslated: Set<String> = []
-    /// The texts of these are rows of the table of releases, which is in English.
+    /// The texts of these rules come from the release change table, which is only in English.
     private static let rulesOfReleases: Set<Finding.Rule> = [.versionNote, .removedAPI, .removedVolume, .addOn]
 
     init(_ cluster: Cluster) { self.cluster = cluster }
@@ -70,7 +71,7 @@ private struct PlanTranscript {
         return plan
     }
 
-    /// Pods are counted by where they go, and those that wait for their node are named.
+    /// Formats a wave. Counts the pods per target node, and names the pods that wait for their node.
     private func line(for wave: Wave) -> String {
         let targets = Dictionary(grouping: wave.moves.filter { $0.to != $0.from }, by: \.to)
         let places = targets.sorted { $0.key < $1.key }.map { "\($0.key) \($0.value.count)" }

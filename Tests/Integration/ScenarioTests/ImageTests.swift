@@ -3,7 +3,7 @@ import Planning
 import Simulation
 import Testing
 
-/// The scheduler does not know where an image runs, and puts a pod that asks for nothing anywhere.
+/// The scheduler does not know on which nodes an image can run. It may put a pod without constraints on any node.
 struct ImageTests {
     @Test(arguments: PlanCases.of(ArchitectureCases.cases, OperatingSystemCases.cases, NeverPulledImageCases.cases))
     func `a pod moves only to a node on which its image can start`(_ example: PlanCase) throws { try example.check() }
@@ -15,7 +15,7 @@ struct ImageTests {
     }
 }
 
-/// An image may be built for one architecture only, and nobody but its registry knows.
+/// An image may be built for only one architecture. Only its registry has this information.
 private enum ArchitectureCases {
     @PlanCases static var cases: [PlanCase] {
         let key = "kubernetes.io/arch"
@@ -37,7 +37,7 @@ private enum ArchitectureCases {
 }
 
 private enum OperatingSystemCases {
-    /// A workload of one pod on a Linux node, beside a node with Windows.
+    /// A single-pod workload on a Linux node, and a Windows node.
     static let linux = TestCluster().nodes(["lin-1"]).nodes(
         ["win-1"],
         labels: [TestLabels.system: "windows"],
@@ -45,7 +45,7 @@ private enum OperatingSystemCases {
     )
     .pod("shop/web", on: "lin-1")
 
-    /// A workload of one pod on a node with Windows Server 2019, beside one with 2022.
+    /// A single-pod workload on a Windows Server 2019 node, and a Windows Server 2022 node.
     static func windows(_ own: String = "10.0.17763", beside other: String = "10.0.20348") -> TestCluster {
         TestCluster().nodes(["win-1"], labels: labels(own)).nodes(["win-2"], labels: labels(other))
             .pod("shop/iis", on: "win-1", spec: selecting("windows"))
@@ -74,7 +74,7 @@ private enum OperatingSystemCases {
         PlanCase("a plan warns once of a workload whose pods may start on a wrong node")
             .given(linux.nodes(["lin-2"]).pod("shop/web-2", on: "lin-2")).waves(count: 2)
             .reports(.wrongNode, times: 1).saying("…win-1…")
-        // The control plane leaves before all other nodes.
+        // Control-plane nodes are drained before all other nodes.
         PlanCase("that warning names the pod that leaves first")
             .given(linux.nodes(["lin-2"], labels: TestLabels.controlPlane).pod("shop/web-2", on: "lin-2"))
             .waves([["lin-2"], ["lin-1"]]).reports(.wrongNode).each { $0.pod?.name == "web-2" }
@@ -85,7 +85,7 @@ private enum OperatingSystemCases {
             .given(linux).only("win-1").waves([]).reports(.windowsNode).reports(.nothingToDo).saying("…Windows…")
         PlanCase("a node with Windows can still be drained for good").given(linux).removing("win-1").takes(["win-1"])
 
-        // The last part is the patch.
+        // The last part of a build number is the patch level.
         PlanCase("a pod with Windows goes to nodes with the same build of it")
             .given(windows()).removing("win-1").obstacle().of(.pinnedPod).saying("…the Windows build 10.0.17763…")
             .given(windows().nodes(["win-3"], labels: labels("10.0.17763.4946"), cpu: "1")).removing("win-1")
@@ -94,7 +94,7 @@ private enum OperatingSystemCases {
         let another = "add another node with the Windows build 10.0.17763"
         PlanCase("if no other node runs the build of Windows, the fix names the build")
             .given(windows().nodes(["lin-1"])).removing("win-1").obstacle().advising(another)
-        // Two pods of one PDB on the node, which lets only one be away as long as the node.
+        // Two pods on the node share a PDB that lets only one of them wait for the node.
         let pair = windows().pod("shop/iis-2", on: "win-1", spec: selecting("windows"))
         PlanCase("a selector is no advice for pods that could not wait for their node with it either")
             .given(pair.budget("shop/iis", ["maxUnavailable": 1])).removing("win-1")
@@ -122,7 +122,7 @@ private enum OperatingSystemCases {
 
 /// `imagePullPolicy: Never`: only a node that has the image can start the pod.
 private enum NeverPulledImageCases {
-    /// A pod on w-1, which has its image, and another node with these images.
+    /// A pod on `w-1`, which has its image, and a second node with the images in `other`.
     static func camera(
         policy: FakeAPIJSONValue = "Never",
         listed: String = "cam:1",

@@ -13,12 +13,12 @@ struct JobTests {
     }
 }
 
-/// Jobs that an eviction would end for good, though its pods could run elsewhere.
+/// Jobs that an eviction would fail permanently, although their pods could run on other nodes.
 private enum JobFailureCases {
     static let isEviction: FakeAPIJSONValue = [["type": "DisruptionTarget", "status": "True"]]
     static let ignores: FakeAPIJSONValue = ["action": "Ignore", "onPodConditions": isEviction]
 
-    /// A rule for containers that end with this code, or with any other.
+    /// Returns a pod failure policy rule on exit codes, with the operator `In` or `NotIn`.
     static func rule(
         _ action: FakeAPIJSONValue,
         _ sign: FakeAPIJSONValue,
@@ -46,11 +46,11 @@ private enum JobFailureCases {
             .pods("shop/etl", on: (1...pods).map { "w-\($0)" }, of: "Job", spec: template)
     }
 
-    /// What a Job says of failures, how many it has had, and whether an eviction ends it.
+    /// The Job's failure settings, its failures so far, and whether an eviction fails the Job.
     static let limits: [(spec: FakeAPIJSONValue, failed: FakeAPIJSONValue, ends: Bool)] = [
         (["backoffLimit": 0], 0, true), (["backoffLimit": 2], 1, false), (["backoffLimit": 2], 2, true),
         ([:], 5, false), ([:], 6, true),
-        // Both limits count; without one for the whole Job there is none.
+        // Both limits apply. With only a per-index limit, the Job has no overall limit.
         (["backoffLimit": 0, "backoffLimitPerIndex": 1], 0, true), (["backoffLimitPerIndex": 1], 9, false),
         (["backoffLimitPerIndex": 0], 0, true),
         (
@@ -62,16 +62,16 @@ private enum JobFailureCases {
             0, true
         ),
         (policy(rule("FailJob", "NotIn", 42)), 0, true),
-        // A container that does not stop in time is killed.
+        // A container that does not stop in time is killed, with exit code 137.
         (policy(rule("FailJob", "In", 137)), 0, true), (policy(rule("FailJob", "In", 42)), 0, false),
         (policy(rule("FailIndex", "NotIn", 42)), 0, true), (policy(rule("Count", "NotIn", 42)), 0, false),
-        // The first rule that fits decides.
+        // The first matching rule decides.
         (policy(rule("FailJob", "In", 42), ignores), 0, false),
         (policy(rule("FailJob", "NotIn", 42), ignores), 0, true),
         (policy(ignores, rule("FailJob", "NotIn", 42)), 0, false),
         (policy(["action": "FailJob", "onPodConditions": isEviction]), 0, true),
         (policy(["action": "FailJob", "onPodConditions": [["type": "ConfigIssue"]]]), 0, false),
-        // It has ended before the work began.
+        // The init container has already finished, so its rule does not apply.
         (policy(rule("FailJob", "NotIn", 42, of: "setup")), 0, false),
         (policy(rule("FailJob", "NotIn", 42, of: "main")), 0, true),
     ]
@@ -102,13 +102,13 @@ private enum JobFailureCases {
                 .obstacles([])
         }
 
-        // By the time of the last waves, most Jobs have ended by themselves.
+        // Most Jobs finish by themselves before the last waves.
         PlanCase("a Job that all evictions of a plan together would end is told, and keeps no node")
             .given(job(["backoffLimit": 3], status: ["failed": 1], nodes: 5, pods: 4)).takes(count: 5)
             .reports(.evictionForbidden, times: 1).withSeverity(.warning).saying("…allows only 2 more failures…")
             .advising("…kubectl -n shop patch job etl -p…")
             .given(job(["backoffLimit": 20], nodes: 5, pods: 4)).never(.evictionForbidden)
-        // Without a spare node, the pod that leaves first has to leave again.
+        // Without a spare node, the first evicted pod is evicted a second time.
         let repeated: [(spec: FakeAPIJSONValue, warnings: Int)] = [
             (["backoffLimit": 3], 0), (["completionMode": "Indexed", "backoffLimitPerIndex": 2], 0),
             (["backoffLimit": 2], 1), (["completionMode": "Indexed", "backoffLimitPerIndex": 1], 1),
@@ -141,13 +141,13 @@ private enum JobFailureCases {
     }
 }
 
-/// Which pods do work that has an end, and which do one piece of it together, so that whatever stops one of them stops all.
+/// Which pods do batch work, and which pods work as a group, so that evicting one stops all.
 private enum BatchWorkCases {
-    /// The kind of a pod's controller, its `restartPolicy`, and whether its work has an end.
+    /// The kind of the pod's controller, its `restartPolicy`, and whether it is batch work.
     static let kinds: [(kind: String, policy: String, isBatch: Bool)] = [
         ("Workflow", "Never", true), ("TaskRun", "OnFailure", true), ("Pod", "Never", true),
         ("Workflow", "Always", false), ("Job", "Never", true),
-        // They serve for as long as they are let.
+        // These pods run indefinitely, although their `restartPolicy` is `Never`.
         ("VirtualMachineInstance", "Never", false), ("ShareManager", "Never", false),
         ("AutoscalingListener", "Never", false), ("KafkaCluster", "Never", false), ("CouchbaseCluster", "Never", false),
     ]
@@ -158,7 +158,7 @@ private enum BatchWorkCases {
 
     static let ends: FakeAPIJSONValue = ["restartPolicy": "Never"]
 
-    /// A launcher with a Job that bears so many failures, and workers without one, on a node each.
+    /// A launcher Job with this `backoffLimit`, and workers without a Job. Each pod is on a different node.
     static func group(limit: FakeAPIJSONValue, top: String = "MPIJob") -> TestCluster {
         TestCluster(workers: 4)
             .controller(

@@ -3,7 +3,7 @@ import Planning
 import Simulation
 import Testing
 
-/// Who is of the control plane or lets people in, and when such nodes may leave.
+/// Tests which nodes run the control plane or an ingress, and when these nodes may be drained.
 struct NodeRoleTests {
     @Test(
         arguments: PlanCases.of(
@@ -22,9 +22,9 @@ private let master = ["node-role.kubernetes.io/master": ""]
 private let etcd = ["node-role.kubernetes.io/etcd": "true"]
 private let labelled = TestCluster().nodes(abc, labels: TestLabels.controlPlane)
 
-/// How the control plane is told from other nodes.
+/// How control-plane nodes are detected.
 private enum ControlPlaneDetectionCases {
-    /// A container is called after its program, or its image or its command is; or only its port tells.
+    /// etcd containers that are recognized by their name, image, command or port.
     static let stores: [FakeAPIJSONValue] = [
         ["name": "etcd"], ["name": "x", "image": "registry.example:5000/mirror/etcd:3.5.21-0"],
         ["name": "x", "image": "registry.example/etcd@sha256:0123"],
@@ -32,7 +32,7 @@ private enum ControlPlaneDetectionCases {
         ["name": "x", "ports": [["containerPort": 2380]]],
     ]
 
-    /// API servers whose flag names the machines that keep the cluster's state.
+    /// API servers whose `--etcd-servers` flag names these hosts.
     static func servers(of stores: [String]) -> TestCluster {
         let flag = "--etcd-servers=" + stores.map { "https://\($0):2379" }.joined(separator: ",")
         let spec = SpecBuilder.main(["command": ["kube-apiserver", .string(flag)]])
@@ -106,7 +106,7 @@ private enum ControlPlaneDetectionCases {
         }
         PlanCase("the leases of API servers name their nodes").given(leased).servers(abc)
 
-        // The API servers name the machines that keep the state, or k3s has labelled no member: a majority of them is none of ours.
+        // etcd is external, or k3s has labeled no node as a member. In both cases, these nodes need no quorum.
         let (external, k3s) = (
             servers(of: ["10.9.0.1", "10.9.0.2"]),
             TestCluster().nodes(abc, labels: TestLabels.controlPlane, version: "v1.35.4+k3s1")
@@ -114,7 +114,7 @@ private enum ControlPlaneDetectionCases {
         PlanCase("a control plane whose state lies elsewhere needs one API server")
             .given(external.with("c", "spec.unschedulable", true), k3s.with("c", "spec.unschedulable", true))
             .members([]).takes(["a", "b"])
-        // Its members are services of the machines, and the API servers name them in full.
+        // etcd runs as a service on the machines, and the API servers use fully qualified host names.
         PlanCase("a control-plane node is told by the first part of its host name too")
             .given(servers(of: ["a.example.com", "b.example.com", "c.example.com"])).members(abc)
         let guarded = TestCluster().nodes(abc, labels: master).each(abc) {
@@ -139,7 +139,7 @@ extension PlanCase {
     }
 }
 
-/// The members that keep the cluster's state, and what is said of them by how the cluster was installed.
+/// etcd quorum, and the findings about it for each kind of installer.
 private enum EtcdQuorumCases {
     static func installed(_ version: String, on system: FakeAPIJSONValue = "Ubuntu 24.04.3 LTS") -> TestCluster {
         TestCluster().nodes(
@@ -150,7 +150,7 @@ private enum EtcdQuorumCases {
         .each(abc) { $0.with($1, "status.nodeInfo.osImage", system) }
     }
 
-    /// Three servers of k3s that are all Ready. The third one's member of etcd has no vote.
+    /// Three k3s servers that are all Ready. The etcd member on the third server has no vote.
     static func servers(withoutVote reason: FakeAPIJSONValue) -> TestCluster {
         let vote: FakeAPIJSONValue = ["type": "EtcdIsVoter", "status": "True", "reason": "MemberNotLearner"]
         let labels = etcd.merging(["node-role.kubernetes.io/control-plane": "true"]) { $1 }
@@ -192,7 +192,7 @@ private enum EtcdQuorumCases {
         PlanCase("in an upgrade nodes that only have etcd go after the API servers")
             .given(TestCluster(workers: 1).nodes(abc, labels: etcd).nodes(["cp-1", "cp-2"], labels: master))
             .upgrade(to: "1.36.1").waves([["cp-1"], ["cp-2"], ["a"], ["b"], ["c"], ["w-1"]])
-        // As kops has it. Since Kubernetes 1.34 an API server is not ready without it.
+        // kops runs a second etcd for events. Since Kubernetes 1.34, an API server is not ready without it.
         let noMajority = PlanViolation.controlPlane(.quorum(ready: 1, needed: 2, members: 3), wave: 1)
         PlanCase("the etcd for events keeps a majority of its own")
             .given(
@@ -210,7 +210,8 @@ private enum EtcdQuorumCases {
         PlanCase("a server that etcd does not list is no member")
             .given(servers(withoutVote: "NotAMember")).members(["a", "b"]).servers(abc)
             .finds { $0.node == "a" && $0.message.hasPrefix("the cluster has 2 etcd nodes") }
-        // It keeps the state in dqlite, which gives a vote to three nodes. Another node gets it if one of them is off.
+        // MicroK8s stores its state in dqlite, which has three voters. If a voter goes down, another node becomes a
+        // voter.
         let micro = TestCluster()
             .nodes(abc + ["d"], labels: ["node.kubernetes.io/microk8s-controlplane": "microk8s-controlplane"])
             .with("d", "status.conditions", [SpecBuilder.ready("False")])
@@ -219,7 +220,7 @@ private enum EtcdQuorumCases {
             .given(micro.with("c", "status.conditions", [SpecBuilder.ready("False")])).takes([])
             .obstacle(saying: "…only 1 of 4 members of dqlite…")
 
-        // k3s and RKE2 remove it with the Node object.
+        // k3s and RKE2 remove the etcd member when the Node object is deleted.
         for (version, system, command) in installers {
             PlanCase(
                 "the member of a node that leaves for good is removed as its installer does it: \(version), \(command)"
@@ -307,12 +308,12 @@ private enum ExternalMaintenanceCases {
     }
 }
 
-/// DaemonSets through which people come into the cluster: no drain moves their pods.
+/// DaemonSets that receive external traffic. A drain does not move their pods.
 private enum IngressDaemonSetCases {
     static let port = SpecBuilder.main(["ports": [["containerPort": 80, "hostPort": 80]]])
     static let chosen: FakeAPIJSONValue = ["hostNetwork": true, "nodeSelector": ["pool": "edge"]]
 
-    /// Five nodes, and a DaemonSet on the first ones behind a Service of this type.
+    /// Five nodes, and a DaemonSet on the first `count` nodes behind a Service of this type.
     static func ingress(on count: Int, _ spec: FakeAPIJSONValue, _ type: String) -> TestCluster {
         TestCluster(workers: 5).pods("edge/ingress", on: (1...count).map { "w-\($0)" }, of: "DaemonSet", spec: spec)
             .service("edge/ingress", ["type": .string(type)])

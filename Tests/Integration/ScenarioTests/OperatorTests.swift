@@ -10,9 +10,9 @@ struct OperatorTests {
     }
 }
 
-/// What Longhorn keeps on its nodes, and how it lets them go.
+/// Longhorn's pods and volumes, and when Longhorn allows a drain.
 private enum LonghornCases {
-    /// Three nodes with an instance manager each, which has a budget of its own.
+    /// Three nodes, each with an instance manager that has its own PDB.
     static let storage = TestCluster(workers: 3).driver("driver.longhorn.io", on: threeWorkers).each(threeWorkers) {
         let id = "longhorn-system/manager-\($1)"
         let labels = ["longhorn.io/component": "instance-manager", "longhorn.io/node": $1]
@@ -38,7 +38,7 @@ private enum LonghornCases {
             .given(database(replicas: 1)).obstacles([])
             .warns(.operatorBudget, times: 1).saying("…claim db/data was made with 1 replica…")
             .given(database(replicas: 3)).obstacles([]).warns(.operatorBudget, times: 0)
-        // With all replicas of a volume on cordoned nodes, Longhorn would lift the PDB of none of them.
+        // If all replicas of a volume were on cordoned nodes, Longhorn would remove none of their PDBs.
         for (replicas, maxOut) in [(1, 1), (2, 1), (3, 2)] {
             PlanCase("fewer nodes are out at once than a volume has replicas: \(replicas)")
                 .given(database(replicas: replicas)).maxOut(3).takes(count: 3)
@@ -46,7 +46,7 @@ private enum LonghornCases {
                 .forced(threeWorkers)
                 .isRefused(for: .wave(.tooManyOfService("Longhorn's storage", 3, limit: maxOut), wave: 1))
                 .then { outcome in
-                    // A run has drained one: its instance manager is gone, and its replicas are down.
+                    // A run has drained `w-3`: its instance manager is gone, and its volume replicas are down.
                     var drained = outcome.situation
                     drained.objects.removeAll { $0["kind"] == "Pod" && $0["metadata", "name"] == "manager-w-3" }
                     let verifier = try drained.verifier(of: outcome.plan)
@@ -60,9 +60,9 @@ private enum LonghornCases {
     }
 }
 
-/// What Rook keeps on every node with pods of Ceph: a Deployment of one pod each that names its node.
+/// Rook's per-node helpers. Each is a single-pod Deployment that is pinned to a node with Ceph pods.
 private enum RookCases {
-    /// Three nodes, each with a pod of `app` that may run nowhere else; beside it on `w-1` a pod that may.
+    /// Three nodes, each with a pinned pod of `app`. `w-1` also has a pod that can move.
     static func everywhere(_ app: String) -> TestCluster {
         TestCluster(workers: 3).pod("shop/web", on: "w-1").each(threeWorkers) {
             $0.controller("ReplicaSet", "rook-ceph/\(app)-\($1)", app: app, template: SpecBuilder.pinned(to: $1))
@@ -76,7 +76,7 @@ private enum RookCases {
                 .given(everywhere(app)).removing("w-1").takes(["w-1"]).moves(pods: ["web"])
                 .given(everywhere(app)).takes(count: 3).finds(times: 0) { $0.pod?.namespace == "rook-ceph" }
         }
-        // Its data would be gone with the machine.
+        // The pod's data would be lost with the machine.
         PlanCase("a store that names its node keeps it from being replaced")
             .given(everywhere("rook-ceph-osd"), everywhere("postgres")).removing("w-1").takes([]).obstacles([.pinnedPod]
             )
@@ -84,9 +84,9 @@ private enum RookCases {
     }
 }
 
-/// KubeVirt migrates a running machine only if two nodes at a time can write to its disks.
+/// KubeVirt live-migrates a virtual machine only if two nodes can write to its disks at once.
 private enum KubeVirtCases {
-    /// - Parameter grace: how long it may take to shut down, in seconds.
+    /// - Parameter grace: the termination grace period, in seconds.
     static func machine(_ mode: String, claim: String = "erp-disk", grace: Int = 3600) -> TestCluster {
         let disk: FakeAPIJSONValue = ["name": "disk", "persistentVolumeClaim": ["claimName": .string(claim)]]
         let spec = SpecBuilder.grace(grace).and(["volumes": [disk, ["name": "private", "emptyDir": [:]]]])
@@ -115,7 +115,7 @@ private enum KubeVirtCases {
                 .given(machine(mode, grace: 180).launcher("hr", on: "w-2").guarding("hr")).only("w-1").obstacles([])
                 .moves(to: ["w-2"]).reports(.singleReplica).saying("…KubeVirt does not migrate it…")
                 .inCluster { cluster in
-                    // Who only asks for room leaves all budgets out.
+                    // Capacity checks use the cluster without its PDBs.
                     let withoutBudgets = cluster.withoutBudgets
                     return withoutBudgets.pods.first(where: \.isVirtualMachine).map {
                         EvictionRiskFinder(withoutBudgets).risks(of: $0).isEmpty
@@ -125,7 +125,7 @@ private enum KubeVirtCases {
         PlanCase("a budget that is left over of a machine that has gone says nothing of the others")
             .given(tied.guarding("crm")).only("w-1").obstacles([.evictionForbidden])
             .inCluster { $0.restartingMachines.isEmpty }.forced(["w-1"], away).isRefused()
-        // A proof leaves out the pods of other nodes.
+        // The proof of a wave ignores the pods on other nodes.
         PlanCase("the budgets of machines on other nodes count where only some nodes are looked at")
             .given(shared.launcher("hr", on: "w-2").guarding("hr"))
             .inCluster { $0.relevantPart(forDraining: ["w-1"]).restartingMachines.map(\.name) == ["virt-launcher-erp"] }
@@ -135,7 +135,7 @@ private enum KubeVirtCases {
         PlanCase("a drain waits for the shutdown of a machine that is not migrated")
             .given(tied.launcher("hr", on: "w-2").guarding("hr")).only("w-1").obstacles([.slowShutdown])
 
-        // Its pod names the node, and belongs to the pod of the machine.
+        // The hotplug disk's pod is pinned to the node, and is owned by the virtual machine's pod.
         let attached = shared.guarding("erp")
             .pod("shop/hp-volume", on: "w-1", of: "Pod/virt-launcher-erp", app: "disk", pinned: true)
             .with("hp-volume", "metadata.labels", adding: ["kubevirt.io": "hotplug-disk"])
@@ -148,13 +148,13 @@ private enum KubeVirtCases {
 }
 
 extension TestCluster {
-    /// The pod of a virtual machine.
+    /// Adds the `virt-launcher` pod of a virtual machine.
     fileprivate func launcher(_ machine: String, on node: String, _ spec: FakeAPIJSONValue = [:]) -> TestCluster {
         let (owner, labels) = ("VirtualMachineInstance/\(machine)", ["kubevirt.io/created-by": machine])
         return pod("shop/virt-launcher-\(machine)", on: node, of: owner, labels: labels, spec: spec)
     }
 
-    /// KubeVirt until its 1.6 gives a budget to each machine that it would not just let go.
+    /// Adds the PDB that KubeVirt, up to 1.6, creates for each virtual machine that must not simply be evicted.
     fileprivate func guarding(_ machine: String) -> TestCluster {
         budget("shop/\(machine)", ["minAvailable": 1], selecting: ["kubevirt.io/created-by": machine])
     }

@@ -4,7 +4,7 @@ import Planning
 import Simulation
 import Testing
 
-/// A plan accepts the cordon of its author, and nothing else on that node.
+/// A plan accepts a cordon by the plan's author, but no other cordon or hold on that node.
 struct OwnCordonTests {
     private static let kim = "kim@bastion"
     private static let waiver = Waiver.ownCordon(of: "w-1", by: kim, expires: Instant(milliseconds: 86_400_000))
@@ -27,7 +27,7 @@ struct OwnCordonTests {
         "a hold on a pod": cordoned(by: kim).with("web-1", "metadata.annotations", hold),
     ]
 
-    /// By the verifier of a run, and by that of `evenkeel verify`.
+    /// Returns whether the plan passes the verifier of a run, and the verifier of `evenkeel verify`.
     private func verdicts(on plan: Plan, in situation: TestCluster) throws -> [Bool] {
         let cluster = try situation.cluster()
         return [

@@ -7,7 +7,7 @@ import Testing
 extension PlanCase {
     func only(_ nodes: String...) -> PlanCase { requesting { $0.campaign.nodeNames = nodes } }
 
-    /// A node that does not come back, so that no pod may wait for it.
+    /// Removes the node permanently, so no pod may wait for it.
     func removing(_ node: String, for replacementNode: String? = nil) -> PlanCase {
         requesting { $0.campaign.purpose = .replace(node: node, with: replacementNode) }
     }
@@ -21,7 +21,7 @@ extension PlanCase {
     func jobs(_ jobs: JobPolicy) -> PlanCase { requesting { $0.policy.jobs = jobs } }
     func waitingForJobs() -> PlanCase { jobs(.wait(upTo: .seconds(1800))) }
 
-    /// - Parameter day: its last one; without it the waiver lasts a second.
+    /// - Parameter day: the last day of the waiver. If nil, the waiver lasts one second.
     func waiving(_ rule: Finding.Rule, _ subjects: [String], until day: String? = nil) -> PlanCase {
         requesting { request in
             let end = day ?? "\(request.now + .seconds(1))"
@@ -51,14 +51,15 @@ extension PlanCase {
     func waves(ofSizes sizes: [Int]) -> PlanCase { has("sizes", sizes) { $0.waves.map(\.nodes.count) } }
     func rounds(_ rounds: [Int]) -> PlanCase { has("rounds", rounds) { $0.waves.map(\.rounds) } }
 
-    /// The places of all pods that leave, sorted. One that waits for its node has that as its place.
+    /// Expects these sorted target nodes of all evicted pods. A pod that waits for its node has that node as its
+    /// target.
     func moves(to nodes: [String]) -> PlanCase { has("places", nodes) { $0.moves.map(\.to).sorted() } }
     func moves(pods: [String]) -> PlanCase { has("pods", pods) { $0.moves.map(\.pod.name) } }
 
-    /// Whether the pods of `w-1` find a place on another node.
+    /// Expects whether the pods of `w-1` fit on other nodes.
     func canLeave(_ isSo: Bool = true) -> PlanCase { removing("w-1").waves(count: isSo ? 1 : 0) }
 
-    /// For what has no word here.
+    /// Expects a custom condition, for checks that have no method of their own.
     func holds(_ condition: @escaping @Sendable (Plan) -> Bool) -> PlanCase { has("condition", true, condition) }
 
     func inEachWave(_ condition: @escaping @Sendable (Wave) -> Bool) -> PlanCase {
@@ -77,9 +78,9 @@ extension Plan {
 // MARK: - Findings
 
 extension PlanCase {
-    /// Names findings for the words that follow.
+    /// Expects matching findings, and selects them for the following checks.
     ///
-    /// - Parameter times: how many there are; nil for any number but none, of which the first is named.
+    /// - Parameter times: the expected count. Nil expects at least one finding, and selects the first.
     func finds(times: Int? = nil, where isMeant: @escaping @Sendable (Finding) -> Bool) -> PlanCase {
         then { outcome in
             outcome.findings = Array(outcome.plan.findings.filter(isMeant).prefix(times == nil ? 1 : .max))
@@ -94,7 +95,7 @@ extension PlanCase {
         finds(times: times) { $0.rule == rule && $0.severity == .warning }
     }
 
-    /// The first obstacle, or the first of those that fit.
+    /// Expects a matching obstacle, and selects the first one.
     func obstacle(on node: String? = nil, saying message: String = "…", advising fix: String = "…") -> PlanCase {
         finds { $0.severity == .obstacle && (node == nil || $0.node == node) && $0.says(message, fix) }
     }
@@ -105,17 +106,17 @@ extension PlanCase {
         has("obstacles", rules) { $0.obstacles.map(\.rule) }.allObstacles()
     }
 
-    /// Each of these rules at least once, and no other.
+    /// Expects at least one obstacle for each of these rules, and none for other rules.
     func obstacles(only rules: Set<Finding.Rule>) -> PlanCase {
         has("obstacles", rules) { Set($0.obstacles.map(\.rule)) }.allObstacles()
     }
 
-    /// The node of each obstacle.
+    /// Expects these nodes of the obstacles, one entry per obstacle.
     func blocks(_ nodes: [String]) -> PlanCase {
         has("blocked", nodes) { $0.obstacles.compactMap(\.node) }.allObstacles()
     }
 
-    /// Of each finding that was named last.
+    /// Expects that the condition is true for each selected finding.
     func each(_ what: String = "condition", _ condition: @escaping @Sendable (Finding) -> Bool) -> PlanCase {
         then { $0.expect("each finding: \(what)", $0.findings.allSatisfy(condition), true) }
     }
@@ -125,7 +126,7 @@ extension PlanCase {
     func withSeverity(_ severity: Finding.Severity) -> PlanCase { each("\(severity)") { $0.severity == severity } }
     func waivable(as subject: String?) -> PlanCase { each("subject") { $0.subject == subject } }
 
-    /// - Parameter isSo: false for words that must not fit.
+    /// - Parameter isSo: false if the message must not match the pattern.
     func saying(_ pattern: String, _ isSo: Bool = true) -> PlanCase {
         each(pattern) { $0.message.isLike(pattern) == isSo }
     }
@@ -145,9 +146,9 @@ extension PlanCase {
         then { change(&$0.modified.plan) }
     }
 
-    /// One wave in place of those that were planned.
+    /// Replaces the planned waves with one wave.
     ///
-    /// - Parameter places: by `NAMESPACE/NAME` of a pod, where it goes.
+    /// - Parameter places: the target node of each pod, indexed by `NAMESPACE/NAME`.
     func forced(_ nodes: [String], _ places: [String: String] = [:], rounds: Int = 1) -> PlanCase {
         then { outcome in
             let cluster = try outcome.situation.cluster()
@@ -159,7 +160,7 @@ extension PlanCase {
         }
     }
 
-    /// These nodes in one wave, with their moves as they were planned.
+    /// Replaces the planned waves with one wave of these nodes, and keeps their planned moves.
     func joined(_ nodes: [String]) -> PlanCase {
         modifyingPlan { plan in
             plan.waves = [
@@ -168,7 +169,7 @@ extension PlanCase {
         }
     }
 
-    /// All pods of the first wave go there.
+    /// Changes the target of all moves in the first wave to this node.
     func redirected(to node: String) -> PlanCase {
         modifyingPlan { plan in
             for place in plan.waves.first?.moves.indices ?? 0..<0 { plan.waves[0].moves[place].to = node }
@@ -178,7 +179,7 @@ extension PlanCase {
     func unwaived() -> PlanCase { modifyingPlan { $0.policy.waivers = [] } }
     func verified(on situation: TestCluster) -> PlanCase { then { $0.modified.situation = situation } }
 
-    /// Of all that the verifier holds against the plan as it is by now.
+    /// Expects a condition on the violations that the verifier finds in the modified plan.
     func violations(_ condition: @escaping @Sendable ([PlanViolation]) -> Bool) -> PlanCase {
         then { outcome in
             let claims = try outcome.modified.situation.violations(against: outcome.modified.plan)

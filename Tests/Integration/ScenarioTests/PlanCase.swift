@@ -2,10 +2,10 @@ import ClusterModel
 import Planning
 import Testing
 
-/// A sentence of behaviour, and the scenes that show it.
+/// A planner test case: one sentence of behavior, and the scenarios that show it.
 ///
-/// `given` begins a scene. After it comes what is asked for, if that is not the service of all nodes by the default policy, and
-/// then what must come of it. Each plan has to pass the verifier, too.
+/// `given` starts a scenario. Then come the request options and the expectations. The default request is the
+/// maintenance of all nodes with the default policy. Every plan must also pass the verifier.
 struct PlanCase: Sendable, CustomTestStringConvertible {
     struct PlanInput {
         var campaign = PlanRequest(purpose: .maintenance)
@@ -13,13 +13,13 @@ struct PlanCase: Sendable, CustomTestStringConvertible {
         let now: Instant
     }
 
-    /// A plan while it is looked at.
+    /// A plan and the state of its checks.
     struct PlanCheckState {
         let situation: TestCluster
         let plan: Plan
-        /// Those that were named last; the words that follow are about each of them.
+        /// The selected findings. The following expectations apply to each of them.
         var findings: [Finding] = []
-        /// The plan as somebody has changed it, and the cluster on which it is shown to the verifier.
+        /// The plan as the test has modified it, and the cluster against which it is verified.
         var modified: (plan: Plan, situation: TestCluster)
         var failures: [String] = []
     }
@@ -36,7 +36,9 @@ struct PlanCase: Sendable, CustomTestStringConvertible {
 
     init(_ sentence: String) { testDescription = sentence }
 
-    /// - Parameter situations: the same must come of each.
+    /// Starts a scenario.
+    ///
+    /// - Parameter situations: the clusters, which must all meet the same expectations.
     func given(_ situations: TestCluster..., sourceLocation: SourceLocation = #_sourceLocation) -> PlanCase {
         var example = self
         example.scenes.append(CaseScenario(situations: situations, sourceLocation: sourceLocation))
@@ -74,7 +76,7 @@ struct PlanCase: Sendable, CustomTestStringConvertible {
     }
 }
 
-/// Lists cases one below the other, with loops and local constants between them.
+/// A result builder for lists of cases. It allows loops and local constants between them.
 @resultBuilder enum PlanCases {
     static func buildExpression(_ example: PlanCase) -> [PlanCase] { [example] }
     static func buildBlock(_ parts: [PlanCase]...) -> [PlanCase] { buildArray(parts) }
@@ -89,7 +91,7 @@ extension PlanCase.PlanCheckState {
 }
 
 extension String {
-    /// - Parameter pattern: the whole text, in which `…` stands for anything.
+    /// - Parameter pattern: a pattern for the whole text, in which `…` matches anything.
     func isLike(_ pattern: String) -> Bool {
         let parts = pattern.split(separator: "…", omittingEmptySubsequences: false)
         guard parts.count > 1, hasPrefix(parts[0]) else { return self == pattern }

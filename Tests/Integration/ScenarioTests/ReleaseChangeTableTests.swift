@@ -4,9 +4,9 @@ import Planning
 import Simulation
 import Testing
 
-/// Each row of the table of releases, on a cluster that has what it is about.
+/// Tests each row of the release change table on a cluster that the row affects.
 struct ReleaseChangeTableTests {
-    /// Of some kinds nobody writes objects but controllers, which are upgraded with the cluster.
+    /// Kinds that only controllers write. These controllers are upgraded with the cluster.
     private static let written = ["EndpointSlice", "Event", "Lease", "ReplicaSet"]
     private static let facts = ReleaseTable.kubernetes.facts.filter { fact in
         !written.contains { fact.name.hasSuffix("/\($0)") }
@@ -34,7 +34,7 @@ struct ReleaseChangeTableTests {
 }
 
 extension ReleaseChange {
-    /// A cluster one minor older that has what the fact is about; nil where only a machine tells it, or nobody does.
+    /// An affected cluster, one minor version older. Nil if the API does not show whether a cluster is affected.
     fileprivate var situation: TestCluster? {
         if kind == .gate, when == nil { return controlPlane(["--feature-gates=Other=true,\(name)=\(set ?? "true")"]) }
         if kind == .volume { return controlPlane().volume("disk", [name: ["volumeID": "v"]], mode: nil) }
@@ -46,7 +46,7 @@ extension ReleaseChange {
         return kind == .configuration ? configured("apiVersion: \(name)") : nil
     }
 
-    /// An argument with a value that the fact means.
+    /// A command-line argument that this change affects.
     private var example: String {
         if name.contains("="), when == nil { return name }
         let argument = when?.argument ?? String(name.prefix { $0 != "=" })
@@ -86,16 +86,16 @@ extension ReleaseChange {
         return controlPlane(when.always == true ? [] : [example])
     }
 
-    /// A server of k3s or RKE2 that has a member of etcd.
+    /// Returns a k3s or RKE2 server with an etcd member.
     private func server(suffix: String) -> TestCluster {
         let labels = TestLabels.controlPlane.merging(["node-role.kubernetes.io/etcd": "true"]) { $1 }
         let status: FakeAPIJSONValue = ["nodeInfo": ["kubeletVersion": .string("v1.\(minor - 1).4\(suffix)")]]
         return TestCluster().nodes(["cp-1"], labels: labels, status: status)
     }
 
-    /// Control-plane nodes of kubeadm with their programs.
+    /// Returns kubeadm control-plane nodes with their components.
     ///
-    /// - Parameter words: arguments of the program that the fact is about.
+    /// - Parameter arguments: the arguments of the affected component.
     private func controlPlane(
         _ arguments: [String] = [],
         info: FakeAPIJSONValue = [:],
@@ -106,7 +106,7 @@ extension ReleaseChange {
         let version = "v1.\(minor - 1).9"
         var annotations = ["kubeadm.alpha.kubernetes.io/cri-socket": "unix:///run/containerd/containerd.sock"]
         if own == "kubelet" || own == "rke2" || component == "kubeadm" {
-            // k3s and RKE2 write on the node how they were started.
+            // k3s and RKE2 record their command line in a node annotation.
             annotations["rke2.io/node-args"] =
                 SpecBuilder.list(own == "rke2" ? arguments : arguments.map { "--kubelet-arg=\($0.dropFirst(2))" }).text
         }
@@ -125,7 +125,7 @@ extension ReleaseChange {
             }
     }
 
-    /// With a ConfigMap that holds a configuration file of the component.
+    /// Returns a control plane with a ConfigMap that holds the component's configuration file.
     private func configured(_ text: String) -> TestCluster {
         let kinds = [
             "kubelet": "KubeletConfiguration", "kube-scheduler": "KubeSchedulerConfiguration",

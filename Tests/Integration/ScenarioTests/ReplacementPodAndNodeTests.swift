@@ -16,7 +16,8 @@ struct ReplacementPodAndNodeTests {
 }
 
 private enum PodTemplateCases {
-    /// Two machines of 4 cores, and on one of 8 a pod that asks for `cpu` now and whose template asks for `template`.
+    /// Two nodes with 4 cores, and one node with 8. The large node has a pod that requests `cpu`, while its template
+    /// requests `template`.
     static func cache(
         _ kind: String = "ReplicaSet",
         cpu: String = "1",
@@ -50,7 +51,7 @@ private enum PodTemplateCases {
                 flaky.pod("shop/web-1", on: "w-1", spec: ["tolerations": [toleration.and(["tolerationSeconds": "60"])]])
             )
             .canLeave(false)
-        // Generation 1: nobody has changed the spec since it was admitted.
+        // Generation 1 means that the spec has not changed since admission.
         let update: FakeAPIJSONValue = "Pod resources updated by cache: container 0: cpu request"
         PlanCase("what admission gave a pod it gives its successor too")
             .given(cache(template: "6").with("cache-0", "metadata.generation", 1)).canLeave()
@@ -61,7 +62,7 @@ private enum PodTemplateCases {
         PlanCase("a container that was injected is injected again")
             .given(cache(template: "3").with("cache-0", "spec.containers", meshed)).removing("w-1").obstacle()
             .saying("…5 cores…")
-        // While it holds 7 of 8 cores, nobody else fits beside it.
+        // While the pod still holds 7 of 8 cores, no other pod fits on its node.
         let resizing = cache(template: "1").with(
             "cache-0",
             "status.containerStatuses",
@@ -79,11 +80,11 @@ private enum PodTemplateCases {
     }
 }
 
-/// A StatefulSet has pods of two revisions at a time.
+/// A StatefulSet can have pods of two revisions at the same time.
 private enum StatefulSetRevisionCases {
-    /// A pod of revision `old` with 1 core; the newest revision asks for 6, which only `w-1` has.
+    /// A pod of the revision `old` with 1 core. The newest revision requests 6 cores, which only `w-1` has.
     ///
-    /// - Parameter newest: members of the spec in its template.
+    /// - Parameter newest: fields of the pod spec in the newest revision.
     static func vault(
         _ newest: FakeAPIJSONValue = [:],
         strategy: FakeAPIJSONValue = ["type": "OnDelete"]
@@ -99,7 +100,8 @@ private enum StatefulSetRevisionCases {
         ["type": "RollingUpdate", "rollingUpdate": ["partition": number]]
     }
 
-    /// With pods of the newest revision, which asks for no more than the old one; whether each of them is Ready.
+    /// Adds pods of the newest revision, which requests no more than the old one. `others` says whether each pod is
+    /// Ready.
     static func update(_ others: [Bool]) -> TestCluster {
         let labels = ["controller-revision-hash": "new"]
         return vault(["containers": [SpecBuilder.container(cpu: "1")]])
@@ -158,7 +160,7 @@ private enum StatefulSetRevisionCases {
         PlanCase("the selector of the newest revision counts")
             .given(vault(["containers": [], "nodeSelector": ["disk": "fast"]])).removing("w-1").obstacles([.pinnedPod])
 
-        // The API server writes these keys into the selectors of pods, but not into those of templates.
+        // The API server merges these keys into the selectors of pods, but not into the selectors of templates.
         let tenants: FakeAPIJSONValue = ["matchExpressions": [["key": "tenant", "operator": "Exists"]]]
         for (keys, harmless, harmful) in [("matchLabelKeys", "b", "a"), ("mismatchLabelKeys", "a", "b")] {
             let term: FakeAPIJSONValue = [
@@ -174,7 +176,7 @@ private enum StatefulSetRevisionCases {
 }
 
 extension TestCluster {
-    /// What the StatefulSet `vault` keeps of its revision `old`.
+    /// Adds the ControllerRevision `old` of the StatefulSet `vault`.
     fileprivate func oldRevision(cpu: String = "1", _ spec: FakeAPIJSONValue = [:]) -> TestCluster {
         object("ControllerRevision", "shop/old", metadata: SpecBuilder.owned(by: "StatefulSet/vault"), ["revision": 1])
             .with("old", "data.spec.template", SpecBuilder.template(app: "vault", cpu: cpu, spec))
@@ -185,14 +187,14 @@ private enum ReplacementNodeCases {
     static let rack = "example.com/rack"
     static let pool: FakeAPIJSONValue = ["nodeSelector": ["pool": "db"]]
 
-    /// A database on the first node, and a new machine in another rack.
+    /// A database on the first node, and a new node in another rack.
     static let racks = TestCluster().nodes(["w-1"], labels: [rack: "a", "pool": "a"])
         .nodes(["w-2"], labels: [rack: "b", "pool": "b"]).volume("disk-1").claim("shop/data", to: "disk-1")
         .pod("shop/db-0", on: "w-1", of: "StatefulSet", spec: SpecBuilder.mounting("data"))
 
-    /// An agent for each database node, and a database that leaves little room beside it.
+    /// A DaemonSet for database nodes, and a database that leaves little free capacity on its node.
     ///
-    /// - Parameter places: nodes that have the agent already.
+    /// - Parameter nodes: the nodes that already run the DaemonSet's pod.
     static func agents(on nodes: [String], cpu: String) -> TestCluster {
         TestCluster().nodes(["w-1"], labels: ["pool": "db"]).nodes(["w-2"])
             .pod("shop/db-0", on: "w-1", of: "StatefulSet", cpu: cpu, spec: pool)
@@ -205,7 +207,7 @@ private enum ReplacementNodeCases {
     }
 
     @PlanCases static var cases: [PlanCase] {
-        // The driver, the volume or a class may know from where a volume can be reached.
+        // The CSI driver, the volume or a StorageClass can each define the volume's topology.
         let byDriver = racks.driver("disk.example", on: twoWorkers, ["topologyKeys": [.string(rack)]])
         let free = racks.driver("disk.example", on: twoWorkers, ["topologyKeys": []])
         let byVolume = free.with("disk-1", "spec", adding: SpecBuilder.reached(from: ["a"], by: rack))

@@ -4,7 +4,7 @@ import TestSupport
 
 @testable import Kubernetes
 
-/// Snapshots of clusters that other tests have, by a name for each.
+/// The cluster snapshots of other test targets, indexed by name.
 enum SampleClusters {
     private static let files: [String: String] = {
         let field = "Tests/Modules/EvenkeelCommandsTests/Field"

@@ -17,9 +17,10 @@ struct SchedulingTests {
     }
 }
 
-/// Rules about other pods.
+/// Pod affinity, anti-affinity, topology spread and host ports.
 private enum InterPodRuleCases {
-    /// Pods on the nodes of these numbers, spread over zones. The scheduler puts none on a node that somebody has added without one.
+    /// Pods on the nodes with these numbers, spread over zones. The scheduler puts none of them on a node without a
+    /// zone label.
     static func spread(zones: [String?], on nodeNumbers: [Int]) -> TestCluster {
         TestCluster().each(zip(1..., zones)) {
             $0.nodes(["w-\($1.0)"], labels: $1.1.map { [TestLabels.zone: $0] } ?? [:])
@@ -29,7 +30,7 @@ private enum InterPodRuleCases {
 
     static let region = "topology.kubernetes.io/region"
 
-    /// Two pods on `w-1` that must run near one another; `w-2` is in their zone, and `w-3` in their region.
+    /// Two pods on `w-1` with affinity to each other. `w-2` is in their zone, and `w-3` is in their region.
     static func near(by key: String) -> TestCluster {
         TestCluster().nodes(twoWorkers, labels: [TestLabels.zone: "a", region: "eu"])
             .nodes(["w-3"], labels: [TestLabels.zone: "b", region: "eu"])
@@ -56,7 +57,7 @@ private enum InterPodRuleCases {
             .given(near(by: TestLabels.host).budget("shop/x", ["minAvailable": 1])).only("w-1")
             .waves([]).obstacles(only: [.budgetDeadlock])
 
-        // More than two rules keep the pods of an ingress on each node from every other one.
+        // Three rules keep each ingress pod off all other nodes.
         let rules = SpecBuilder.main(["ports": [["containerPort": 8000, "hostPort": 80]]]).and(
             SpecBuilder.antiAffinity(from: "edge")
         )
@@ -74,9 +75,9 @@ private enum InterPodRuleCases {
     }
 }
 
-/// Pods for which the scheduler would rather delete others, and room that it has made so and keeps until the pod starts.
+/// Pods that may preempt other pods, and capacity that the scheduler reserves for a nominated pod.
 private enum PreemptionCases {
-    /// Two full nodes, each with a pod of `data/db` and one of `shop/api`, of which one may be away.
+    /// Two full nodes, each with one pod of `data/db` and one of `shop/api`. One `shop/api` pod may be unavailable.
     static func full(_ spec: FakeAPIJSONValue, apiPriority: FakeAPIJSONValue = 0) -> TestCluster {
         TestCluster(workers: 2)
             .each(1...2) { $0.pod("data/db-\($1)", on: "w-\($1)", of: "StatefulSet", cpu: "1500m", spec: spec) }
@@ -84,7 +85,8 @@ private enum PreemptionCases {
             .budget("shop/api", ["minAvailable": 1])
     }
 
-    /// `shop/web` on `w-1` asks for 2 cores. `w-2` is empty, and all of its 4 cores are kept for `shop/urgent` of priority 10.
+    /// `shop/web` on `w-1` requests 2 cores. `w-2` is empty, but its 4 cores are reserved for `shop/urgent` with
+    /// priority 10.
     static func reserved(against priority: FakeAPIJSONValue) -> TestCluster {
         TestCluster(workers: 2).pod("shop/web", on: "w-1", cpu: "2", spec: ["priority": priority])
             .pod("shop/urgent", on: "", cpu: "4", spec: ["priority": 10])
@@ -115,7 +117,7 @@ private enum PreemptionCases {
     }
 }
 
-/// Rules that a pod has beside its selectors.
+/// Less common scheduling rules of a pod.
 private enum RareSchedulingRuleCases {
     static func web(_ spec: FakeAPIJSONValue) -> TestCluster {
         TestCluster().nodes(["new", "old"]).pod("shop/web", on: "new", spec: spec)
@@ -158,9 +160,9 @@ private enum RareSchedulingRuleCases {
     }
 }
 
-/// Tomorrow's Kubernetes makes us careful, not wrong.
+/// A pod field from a future Kubernetes version must block the plan, instead of producing a wrong proof.
 private enum UnknownPodFieldCases {
-    /// What the finding calls it and a waiver names, and members of the pod's spec.
+    /// The field name that the finding and a waiver use, and a pod spec with that field.
     static let novelties: [(name: String, spec: FakeAPIJSONValue)] = [
         ("placementHints", ["placementHints": ["near": "gpu"]]),
         ("containers.bandwidth", SpecBuilder.main(["bandwidth": "1G"])),

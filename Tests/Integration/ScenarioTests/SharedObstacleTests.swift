@@ -48,7 +48,7 @@ struct SharedObstacleTests {
             .given(gated).upgrade(to: "1.35.1").waiving(.versionNote, [gate]).takes(count: 4)
     }
 
-    /// A playbook's text, and whether the upgrade can be planned with it.
+    /// The text of a playbook, and whether the upgrade can be planned with that playbook.
     @Test(
         arguments: [(nil, true), ("sed -i /emulated-version/d", true), ("kubeadm upgrade", false)] as [(String?, Bool)]
     )

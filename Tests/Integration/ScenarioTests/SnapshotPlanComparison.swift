@@ -6,7 +6,7 @@ import Testing
 
 @testable import Kubernetes
 
-/// Holds a snapshot to the plan of the cluster that it was taken of: it must give the same one, also without the names.
+/// Expects that a snapshot gives the same plan as its cluster, also after it is anonymized.
 func expectSamePlan(
     from snapshot: any PortableSnapshot,
     as plan: Plan,
@@ -15,7 +15,7 @@ func expectSamePlan(
     let expected = try ComparablePlanText(plan).lines
     let again = TestCluster.plan(plan.request, plan.policy, on: try read(snapshot), at: plan.createdAt)
     #expect(try ComparablePlanText(again).lines == expected, sourceLocation: sourceLocation)
-    // Waivers and pools name what has another name there.
+    // Waivers and pools refer to names that the anonymous snapshot replaces.
     guard plan.policy.waivers.isEmpty, plan.policy.pools.isEmpty else { return }
     let (anonymous, names) = try snapshot.anonymized()
     let aliases = Dictionary(uniqueKeysWithValues: names.map { ($0.name, $0.alias) })
@@ -47,11 +47,11 @@ extension PlanRequest {
     }
 }
 
-/// A plan's file, line by line, so that a difference can be seen.
+/// A plan file as lines, so that a failed comparison shows the difference.
 private struct ComparablePlanText {
     var lines: [String]
 
-    /// - Parameter words: what to write in place of which words.
+    /// - Parameter replacements: the new names, indexed by the names to replace.
     init(_ plan: Plan, _ replacements: [String: String] = [:]) throws {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.withoutEscapingSlashes]

@@ -8,11 +8,11 @@ enum TestLabels {
     static let zone = "topology.kubernetes.io/zone"
     static let system = "kubernetes.io/os"
     static let controlPlane = ["node-role.kubernetes.io/control-plane": ""]
-    /// The annotation of a pod that stands for a static one.
+    /// The annotation of a mirror pod, which represents a static pod.
     static let mirror = ["kubernetes.io/config.mirror": "x"]
 }
 
-/// Parts of objects that many situations have.
+/// JSON fragments that many test clusters use.
 enum SpecBuilder {
     static let required = "requiredDuringSchedulingIgnoredDuringExecution"
 
@@ -20,7 +20,7 @@ enum SpecBuilder {
 
     static func ready(_ status: String) -> FakeAPIJSONValue { ["type": "Ready", "status": .string(status)] }
 
-    /// Metadata that names an owner, given as `KIND/NAME`.
+    /// Returns metadata with an owner reference. The owner is given as `KIND/NAME`.
     static func owned(by owner: String?, uid: FakeAPIJSONValue = "") -> FakeAPIJSONValue {
         guard let owner else { return [:] }
         return [
@@ -45,14 +45,14 @@ enum SpecBuilder {
 
     // MARK: Of a node
 
-    /// A status with one device beside the usual room.
+    /// Returns a node status with the default capacity and one device.
     static func offering(_ device: String) -> FakeAPIJSONValue {
         ["allocatable": ["cpu": "4", "memory": "16Gi", "pods": "110", device: "1"]]
     }
 
     // MARK: Of a pod
 
-    /// The only container, `main`, with these members.
+    /// Returns a spec whose only container, `main`, has these fields.
     static func main(_ members: FakeAPIJSONValue) -> FakeAPIJSONValue {
         ["containers": [members.and(["name": "main"])]]
     }
@@ -71,7 +71,7 @@ enum SpecBuilder {
         ["affinity": ["podAffinity": [required: [term(app, key)]]]]
     }
 
-    /// By at most one pod.
+    /// Returns a topology spread constraint with `maxSkew: 1`.
     static func spread(_ app: String, over key: String = TestLabels.host) -> FakeAPIJSONValue {
         ["topologySpreadConstraints": [term(app, key).and(["maxSkew": 1, "whenUnsatisfiable": "DoNotSchedule"])]]
     }
@@ -94,14 +94,14 @@ enum SpecBuilder {
 
     static func access(_ mode: String?) -> FakeAPIJSONValue { mode.map { ["accessModes": [.string($0)]] } ?? [:] }
 
-    /// Only from nodes with one of these values of a label.
+    /// Returns a volume's node affinity to nodes with one of these label values.
     static func reached(from values: [String], by key: String = TestLabels.host) -> FakeAPIJSONValue {
         ["nodeAffinity": ["required": ["nodeSelectorTerms": [["matchExpressions": [requirement(key, in: values)]]]]]]
     }
 }
 
 extension FakeAPIJSONValue {
-    /// This object with the members of another one, which replace those of the same key.
+    /// Merges the fields of another object into this one. The other object's values win.
     func and(_ other: FakeAPIJSONValue) -> FakeAPIJSONValue {
         var all = self
         for member in other.object?.members ?? [] { all[member.key] = member.value }

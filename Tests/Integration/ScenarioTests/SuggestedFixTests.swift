@@ -3,7 +3,7 @@ import Foundation
 import Planning
 import Testing
 
-/// Advice is tried out: what a finding proposes is done to the sample cluster, which is planned again.
+/// Applies the fix or waiver that a finding suggests to a sample cluster, and plans again.
 struct SuggestedFixTests {
     private static let now = Instant(milliseconds: 1_798_000_000_000)
 
@@ -41,7 +41,8 @@ struct SuggestedFixTests {
 }
 
 extension Cluster {
-    /// The cluster once somebody has followed the beginning of an advice; nil for advice that takes more than a changed object.
+    /// Returns the cluster after the first part of this fix was applied. Nil if the fix needs more than a changed
+    /// object.
     fileprivate func applying(fix: String) -> Cluster? {
         var cluster = self
         let words = fix.split(separator: " ").map { $0.trimmingCharacters(in: [",", ":", ";"]) }

@@ -1,6 +1,7 @@
 import Simulation
 
-/// An `id` is `NAMESPACE/NAME`, or a name alone. An owner is `KIND/NAME`. Members that are given replace the usual ones.
+/// Builders for objects. An `id` is `NAMESPACE/NAME` or only a name. An owner is `KIND/NAME`. Given fields replace the
+/// defaults.
 extension TestCluster {
     private static let versions: [String: [String]] = [
         "apps/v1": ["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "ControllerRevision"],
@@ -9,7 +10,7 @@ extension TestCluster {
         "admissionregistration.k8s.io/v1": ["MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"],
     ]
 
-    /// Any object; `fields` are its members beside `apiVersion`, `kind` and `metadata`.
+    /// Adds any object. `fields` are its fields other than `apiVersion`, `kind` and `metadata`.
     func object(
         _ kind: String,
         _ id: String,
@@ -25,7 +26,7 @@ extension TestCluster {
         return changed { $0.objects.append(object.and(fields)) }
     }
 
-    /// Machines of 4 cores and 16 GiB that are Ready.
+    /// Adds Ready nodes, by default with 4 cores and 16 GiB.
     func nodes(
         _ names: [String],
         labels: [String: String] = [:],
@@ -51,11 +52,11 @@ extension TestCluster {
         }
     }
 
-    /// A pod that runs. `shop/web-1` belongs to the ReplicaSet `web`, and has the label `app=web`, unless more is said.
+    /// Adds a running pod. By default, `shop/web-1` belongs to the ReplicaSet `web` and has the label `app=web`.
     ///
     /// - Parameters:
-    ///   - owner: a kind alone will do; nil for none.
-    ///   - pinned: it may run on this node only.
+    ///   - owner: `KIND/NAME` or only a kind; nil for a pod without an owner.
+    ///   - pinned: true if the pod may run only on this node.
     func pod(
         _ id: String,
         on node: String,
@@ -82,9 +83,9 @@ extension TestCluster {
         return object("Pod", id, metadata: metadata.and(SpecBuilder.owned(by: owner)), fields)
     }
 
-    /// A pod of the workload `id` on each of the nodes. Those of a StatefulSet are numbered from 0, all others from 1.
+    /// Adds one pod of the workload `id` on each node. StatefulSet pods are numbered from 0, all other pods from 1.
     ///
-    /// - Parameter broken: the number of one that is not Ready.
+    /// - Parameter broken: the number of a pod that is not Ready.
     func pods(
         _ id: String,
         on nodes: [String],
@@ -110,9 +111,9 @@ extension TestCluster {
         }
     }
 
-    /// What the kubelets of these nodes run from a file, as `kube-system/NAME-NODE`.
+    /// Adds a static pod `kube-system/NAME-NODE` on each node.
     ///
-    /// - Parameter broken: the node on which it is not Ready.
+    /// - Parameter broken: the node whose pod is not Ready.
     func staticPods(
         _ name: String,
         on nodes: [String],
@@ -126,7 +127,7 @@ extension TestCluster {
         }
     }
 
-    /// A program of the control plane, as kubeadm runs it.
+    /// Adds a control-plane component as a static pod, as kubeadm runs it.
     func program(_ name: String, _ tag: String, _ arguments: [String] = [], on node: String) -> TestCluster {
         let command = SpecBuilder.list([name] + arguments)
         let container: FakeAPIJSONValue = [
@@ -136,12 +137,12 @@ extension TestCluster {
             .with("\(name)-\(node)", "metadata.annotations", FakeAPIJSONValue(TestLabels.mirror))
     }
 
-    /// A controller that makes pods of `app` with one container `main`.
+    /// Adds a controller whose template has the label `app` and one container, `main`.
     ///
     /// - Parameters:
-    ///   - cpu: what its template asks for.
-    ///   - manager: its own owner.
-    ///   - template: members of the template's spec.
+    ///   - cpu: the CPU request of the template.
+    ///   - manager: the owner of the controller.
+    ///   - template: fields of the template's spec.
     func controller(
         _ kind: String,
         _ id: String,
@@ -159,7 +160,7 @@ extension TestCluster {
         return object(kind, id, metadata: metadata, ["spec": defaults.and(spec), "status": status])
     }
 
-    /// A controller and its pods, one on each of the nodes, which are as its template says.
+    /// Adds a controller, and one pod from its template on each node.
     func workload(
         _ id: String,
         on nodes: [String],
@@ -169,29 +170,31 @@ extension TestCluster {
         controller(kind, id, replicas: nodes.count, template: spec).pods(id, on: nodes, of: kind, spec: spec)
     }
 
-    /// A StatefulSet of which only the number of its replicas is known.
+    /// Adds a StatefulSet that has only a replica count.
     func statefulSet(_ id: String, replicas: Int) -> TestCluster {
         object("StatefulSet", id, ["spec": ["replicas": FakeAPIJSONValue(replicas)]])
     }
 
-    /// - Parameter labels: of its pods; nil for the app of its own name.
+    /// Adds a PDB.
+    ///
+    /// - Parameter labels: the labels that it selects; nil selects the app with the PDB's name.
     func budget(_ id: String, _ rule: FakeAPIJSONValue, selecting labels: [String: String]? = nil) -> TestCluster {
         let selector: FakeAPIJSONValue = ["selector": ["matchLabels": FakeAPIJSONValue(labels ?? ["app": id.name])]]
         return object("PodDisruptionBudget", id, ["spec": selector.and(rule)])
     }
 
-    /// In front of the app of its own name.
+    /// Adds a Service that selects the app with the same name.
     func service(_ id: String, _ spec: FakeAPIJSONValue = [:]) -> TestCluster {
         let selector: FakeAPIJSONValue = ["selector": ["app": .string(id.name)]]
         return object("Service", id, ["spec": selector.and(spec)])
     }
 
-    /// A configuration with one webhook, which must not fail unless `fields` say so.
+    /// Adds a configuration with one webhook. The failure policy is `Fail` unless `fields` override it.
     ///
     /// - Parameters:
     ///   - kind: `Mutating` or `Validating`.
-    ///   - service: the id of the one that answers, and whose name the configuration has.
-    ///   - request: what it judges, as `CREATE pods`.
+    ///   - service: the ID of the webhook's Service, which also names the configuration.
+    ///   - request: the operation and resource that it matches, such as `CREATE pods`.
     func webhook(
         _ kind: String,
         at service: String,
@@ -207,7 +210,7 @@ extension TestCluster {
         return object("\(kind)WebhookConfiguration", service.name, ["webhooks": [webhook.and(fields)]])
     }
 
-    /// A PersistentVolume.
+    /// Adds a PersistentVolume.
     func volume(
         _ name: String,
         _ spec: FakeAPIJSONValue = SpecBuilder.disk(),
@@ -216,13 +219,13 @@ extension TestCluster {
         object("PersistentVolume", name, ["spec": spec.and(SpecBuilder.access(mode))])
     }
 
-    /// A PersistentVolumeClaim that is bound.
+    /// Adds a bound PersistentVolumeClaim.
     func claim(_ id: String, to volume: String, mode: String? = nil) -> TestCluster {
         let spec = SpecBuilder.access(mode).and(["volumeName": .string(volume)])
         return object("PersistentVolumeClaim", id, ["spec": spec, "status": ["phase": "Bound"]])
     }
 
-    /// A driver that has registered on these nodes.
+    /// Registers a CSI driver on these nodes.
     func driver(_ name: String, on nodes: [String], _ fields: FakeAPIJSONValue = [:]) -> TestCluster {
         each(nodes) { situation, node in
             let driver: FakeAPIJSONValue = ["name": .string(name), "nodeID": .string(node)]
@@ -232,7 +235,7 @@ extension TestCluster {
 }
 
 extension String {
-    /// Of `QUALIFIER/NAME`.
+    /// The last part of `QUALIFIER/NAME`.
     var name: String { String(split(separator: "/").last ?? "") }
     var qualifier: String { String(prefix { $0 != "/" }) }
 }

@@ -6,17 +6,18 @@ import Testing
 
 @testable import Kubernetes
 
-/// A cluster in a few words, read as a snapshot is: `kubectl get … -o json` gives objects of this form.
+/// Builds a test cluster from JSON objects in the format of `kubectl get … -o json`. The objects are read like a
+/// snapshot.
 struct TestCluster: Sendable {
     var objects: [FakeAPIJSONValue] = []
-    /// Beside the list of objects: what other commands wrote.
+    /// Additional documents of the snapshot, such as the output of other commands.
     var documents: [FakeAPIJSONValue] = []
-    /// When plans are made.
+    /// The time at which plans are made.
     var now = Instant(milliseconds: 0)
-    /// Of objects that were to be changed, and are not there.
+    /// The names of objects that a test tried to change, but that do not exist.
     private var unknownNames: [String] = []
 
-    /// Nodes `w-1`, `w-2` and so on.
+    /// Creates the nodes `w-1`, `w-2` and so on.
     init(workers: Int = 0) { self = nodes((0..<workers).map { "w-\($0 + 1)" }) }
 
     func changed(_ change: (inout TestCluster) -> Void) -> TestCluster {
@@ -25,22 +26,22 @@ struct TestCluster: Sendable {
         return situation
     }
 
-    /// With what `add` adds for each of the items.
+    /// Applies `add` for each item.
     func each<Items: Sequence>(_ items: Items, _ add: (TestCluster, Items.Element) -> TestCluster) -> TestCluster {
         items.reduce(self, add)
     }
 
-    /// The last object of this name gets a value at a path such as `spec.taints`; nil removes what is there.
+    /// Sets the value at a path such as `spec.taints` in the last object with this name. Nil removes the value.
     func with(_ name: String, _ path: String, _ value: FakeAPIJSONValue?) -> TestCluster {
         changing(name, path) { _ in value }
     }
 
-    /// The last object of this name gets more members at a path.
+    /// Adds fields at a path in the last object with this name.
     func with(_ name: String, _ path: String, adding members: FakeAPIJSONValue) -> TestCluster {
         changing(name, path) { ($0 ?? [:]).and(members) }
     }
 
-    /// Without the objects of this name or kind.
+    /// Removes the objects with this name or kind.
     func without(_ word: FakeAPIJSONValue) -> TestCluster {
         changed { $0.objects.removeAll { $0["kind"] == word || $0["metadata", "name"] == word } }
     }
@@ -62,7 +63,7 @@ struct TestCluster: Sendable {
         return changed { $0.objects[index] = walk(objects[index], path.split(separator: ".")[...]) ?? .null }
     }
 
-    /// By the production reader.
+    /// Parses the objects with the production snapshot reader.
     func cluster() throws -> Cluster { try collector().cluster() }
 
     private func collector(keepsObjects: Bool = false) throws -> ObjectCollector {
@@ -75,7 +76,7 @@ struct TestCluster: Sendable {
         return collector
     }
 
-    /// A snapshot that is taken of the situation has to give the same plan.
+    /// Makes a plan, and expects the same plan from a snapshot that is taken of this cluster.
     func plan(_ request: PlanRequest, _ policy: MaintenancePolicy = MaintenancePolicy()) throws -> Plan {
         let plan = Self.plan(request, policy, on: try cluster(), at: now)
         try expectSamePlan(from: KubernetesSnapshot(try collector(keepsObjects: true)), as: plan)
@@ -91,6 +92,6 @@ struct TestCluster: Sendable {
         PlanVerifier(cluster: try cluster(), policy: plan.policy, request: plan.request)
     }
 
-    /// What the verifier holds against a plan for this cluster.
+    /// Returns the violations that the verifier finds in a plan for this cluster.
     func violations(against plan: Plan) throws -> [PlanViolation] { try verifier(of: plan).violations(of: plan) }
 }

@@ -4,23 +4,23 @@ import Planning
 import Simulation
 import Testing
 
-/// Clusters on their way to a newer Kubernetes, and the rows of the table of releases that an upgrade must name.
+/// Example upgrades, each with the rows of the release change table that the plan must report.
 struct UpgradeFindingsTests {
     struct UpgradeExample: Sendable, CustomTestStringConvertible {
         var testDescription: String
-        /// The present version, those on the way, and the wanted one.
+        /// The current version, the intermediate versions, and the target version.
         var versions: [String]
-        /// By node; the first one runs the control plane.
+        /// The container runtime of each node. The first node runs the control plane.
         var runtimes = ["containerd://2.1.4"]
         var system = (image: "Ubuntu 22.04.5 LTS", kernel: "5.15.0-130-generic")
         var isOfKubeadm = true
         var etcd = "3.5.26"
-        /// By program.
+        /// The command-line arguments, indexed by component.
         var arguments: [String: [String]] = [:]
         var object: (version: String, kind: String, name: String)?
-        /// Each as `MINOR COMPONENT KIND NAME`.
+        /// The expected release changes, each as `MINOR COMPONENT KIND NAME`.
         var facts: [String] = []
-        /// The worst that is told; nil for nothing.
+        /// The highest expected severity. Nil if no finding is expected.
         var severity: Finding.Severity? = .obstacle
         var notMentioned: [String] = []
     }
@@ -46,7 +46,7 @@ struct UpgradeFindingsTests {
             facts: ["35 any gate UserNamespacesPodSecurityStandards"],
             notMentioned: ["ImageVolume"]
         ),
-        // Nothing about the flag if the worker stops at 1.35 too.
+        // The flag is not reported if the worker is also upgraded to 1.35 first.
         UpgradeExample(
             testDescription: "workers skip the release that cleans up",
             versions: ["1.33.13", "1.34.9", "1.35.6", "1.36.3"],
@@ -89,7 +89,7 @@ struct UpgradeFindingsTests {
             facts: ["26 any flag --logtostderr", "27 kube-controller-manager flag --pod-eviction-timeout"],
             notMentioned: ["--v"]
         ),
-        // SidecarContainers=true would pass until 1.36, and stop the start from 1.37 on.
+        // `SidecarContainers=true` would work until 1.36, and prevent the start from 1.37 on.
         UpgradeExample(
             testDescription: "a gate set against its lock",
             versions: ["1.32.13", "1.33.13"],

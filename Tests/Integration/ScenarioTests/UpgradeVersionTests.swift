@@ -36,13 +36,13 @@ struct UpgradeVersionTests {
 
 private let controlPlane = ["cp-1", "cp-2", "cp-3"]
 
-/// One node of the control plane and one worker.
+/// One control-plane node and one worker.
 private func pair(at version: String) -> TestCluster {
     TestCluster().nodes(["cp-1"], labels: TestLabels.controlPlane, version: version).nodes(["w-1"], version: version)
 }
 
 extension TestCluster {
-    /// An API server, as kubeadm runs it. Its pod names no owner, and its registry has a port.
+    /// Adds an API server pod as kubeadm runs it. The pod has no owner, and its image registry has a port.
     fileprivate func server(on node: String, _ release: String = "v1.36.1", flags: [String] = []) -> TestCluster {
         let command = SpecBuilder.list(["kube-apiserver", "--secure-port=6443"] + flags)
         let image: FakeAPIJSONValue = "registry.example:5000/kube-apiserver:\(release)"
@@ -57,9 +57,9 @@ extension TestCluster {
         )
     }
 
-    /// As `kubectl version -o json` writes it.
+    /// Adds the output of `kubectl version -o json`.
     ///
-    /// - Parameter minor: as which the API server behaves.
+    /// - Parameter minor: the minor version that the API server emulates.
     fileprivate func withServerVersion(_ version: String, as minor: FakeAPIJSONValue? = nil) -> TestCluster {
         let emulation: FakeAPIJSONValue = minor.map { ["emulationMajor": "1", "emulationMinor": $0] } ?? [:]
         let server = emulation.and(["gitVersion": .string(version)])
@@ -67,7 +67,7 @@ extension TestCluster {
     }
 }
 
-/// Releases of vendors, managed control planes, and API servers that behave as an older version.
+/// Vendor releases, managed control planes, and API servers that emulate an older version.
 private enum VendorVersionCases {
     static let steps: [(present: String, wanted: String, nodes: Int)] = [
         ("v1.34.3+k3s1", "1.34.3+k3s2", 2), ("v1.34.3+rke2r1", "v1.34.3+rke2r3", 2), ("v1.33.1+k0s", "1.33.1", 0),
@@ -140,13 +140,13 @@ private enum VendorVersionCases {
     }
 }
 
-/// Kubelets that `apt upgrade` has raised past their API servers, and such that are too old for them and may never be upgraded.
+/// Kubelets that `apt upgrade` made newer than their API servers, and old kubelets that may never be upgraded.
 private enum KubeletVersionSkewCases {
     /// Three control-plane nodes and one worker.
     ///
     /// - Parameters:
-    ///   - version: of the first kubelet, and of the others unless `rest` says otherwise.
-    ///   - server: of all API servers; nil where their pods tell nothing.
+    ///   - version: the version of the first kubelet, and of the others if `rest` is nil.
+    ///   - server: the version of all API servers; nil if their pods are not visible.
     static func raised(to version: String = "v1.35.6", rest: String? = nil, server: String?) -> TestCluster {
         let nodes = TestCluster().nodes(["cp-1"], labels: TestLabels.controlPlane, version: version)
             .nodes(["cp-2", "cp-3"], labels: TestLabels.controlPlane, version: rest ?? version)
@@ -203,7 +203,7 @@ private enum KubeletVersionSkewCases {
 }
 
 private enum ReleaseNoteCases {
-    /// What a node runs, the way, and the minor whose notes concern the node.
+    /// A node's runtime and OS, the current and target versions, and the minor version whose release note applies.
     static let machines: [(containerd: String, system: String, present: String, wanted: String, note: String?)] = [
         ("1.7.24", "Ubuntu 24.04.1 LTS", "1.37.2", "1.38.0", "1.38"),
         ("2.1.0", "Ubuntu 24.04.1 LTS", "1.37.2", "1.38.0", nil),
@@ -218,7 +218,8 @@ private enum ReleaseNoteCases {
         ("1.6.8", "Ubuntu 22.04.1 LTS", "1.25.4", "1.26.15", nil),
     ]
 
-    /// Releases of etcd on three control-plane nodes, the way, and who has to change etcd first.
+    /// The etcd versions on three control-plane nodes, the current and target versions, and the nodes that must upgrade
+    /// etcd first.
     static let members: [(releases: [String], present: String, wanted: String, blocked: [String])] = [
         (["3.5.21-0", "3.5.21-0", "3.5.26-0"], "1.33.4", "1.34.2", ["cp-1", "cp-2"]),
         (["v3.5.21-k3s1-build20250612", "v3.5.26", "v3.5.26"], "1.33.4", "1.34.2", ["cp-1"]),
@@ -231,7 +232,7 @@ private enum ReleaseNoteCases {
 
     static let ebs: FakeAPIJSONValue = ["awsElasticBlockStore": ["volumeID": "v"]]
 
-    /// With volumes of types that Kubernetes 1.31 has dropped.
+    /// A cluster with volume types that Kubernetes 1.31 removed.
     static func ceph(at version: String) -> TestCluster {
         let volumes: FakeAPIJSONValue = [["name": "data", "rbd": ["image": "x"]], ["name": "none", "gitRepo": .null]]
         return TestCluster().nodes(twoWorkers, version: version).volume("disk", ebs, mode: nil)

@@ -13,13 +13,13 @@ struct VolumeTests {
 
 private let csi = "disk.csi.example"
 
-/// Three nodes that attach `limit` volumes of the driver each.
+/// Three nodes that can each attach `limit` volumes of the driver.
 private func attaching(_ limit: FakeAPIJSONValue?, by driver: String = csi) -> TestCluster {
     TestCluster(workers: 3).driver(driver, on: threeWorkers, limit.map { ["allocatable": ["count": $0]] } ?? [:])
 }
 
 extension TestCluster {
-    /// A pod on each of the nodes, `db/pg0` and so on, with a volume of its own, or all with the first one's.
+    /// Adds the pods `db/pg0` and so on, one per node. Each has its own volume, or all share the first one.
     fileprivate func databases(
         on nodes: [String],
         _ source: FakeAPIJSONValue = SpecBuilder.disk(of: csi),
@@ -40,9 +40,9 @@ extension TestCluster {
     }
 }
 
-/// How many volumes of a driver a node attaches at most, and which it can reach.
+/// Volume attachment limits, and which volumes a node can reach.
 private enum VolumeAttachmentCases {
-    /// Kubernetes' own former plugins, with the fields that name a disk, and who attaches these disks today.
+    /// The former in-tree plugins, the field that names the disk, and the CSI driver that replaces each plugin.
     static let formerPlugins: [(field: String, disk: String, driver: String)] = [
         ("awsElasticBlockStore", "volumeID", "ebs.csi.aws.com"),
         ("gcePersistentDisk", "pdName", "pd.csi.storage.gke.io"),
@@ -103,7 +103,8 @@ private enum VolumeAttachmentCases {
                     "pg0"
                 ])
 
-        // The only node of its zone has a search server with a disk there, and a pod that minds nobody.
+        // `w-3` is the only node in its zone. It has a search server with a zonal disk, and a pod without affinity
+        // rules.
         let search = TestCluster()
             .each(zip(threeWorkers, ["a", "b", "c"])) { $0.nodes([$1.0], labels: [TestLabels.zone: $1.1]) }
             .pod("ci/runner-0", on: "w-3", of: "StatefulSet")
@@ -123,7 +124,7 @@ private enum VolumeAttachmentCases {
 
 /// Disks that several pods use.
 private enum SharedDiskCases {
-    /// A website and its regular jobs on the first of these nodes, which write to one disk.
+    /// A website pod and a jobs pod on the first node, which write to the same disk.
     static func site(nodes: Int = 3, mode: String = "ReadWriteOnce", jobs: FakeAPIJSONValue = [:]) -> TestCluster {
         TestCluster(workers: nodes).volume("disk", mode: mode).claim("shop/files", to: "disk", mode: mode)
             .pod("shop/web-1", on: "w-1", spec: SpecBuilder.mounting("files"))
@@ -132,7 +133,7 @@ private enum SharedDiskCases {
 
     static let san: FakeAPIJSONValue = ["targetPortal": "10.0.0.9:3260", "iqn": "iqn.2026-01.example:san", "lun": 0]
 
-    /// Disks that pods name themselves: the scheduler gives most of them to one pod of a node at a time.
+    /// Inline volumes. For most of them, the scheduler allows only one pod per node to use the same disk.
     static let named: [(kind: String, disk: FakeAPIJSONValue, maySharePlace: Bool)] = [
         ("iscsi", san, false), ("iscsi", san.and(["readOnly": true]), true),
         ("rbd", ["monitors": ["10.0.0.9"], "pool": "kube", "image": "disk"], false),
@@ -158,7 +159,8 @@ private enum SharedDiskCases {
                 .given(apart.object("CSIDriver", driver, ["spec": ["attachRequired": .bool(isListed)]]))
                 .canLeave(!isListed)
         }
-        // The volume stays on the node as long as one of its pods does, and the budget keeps the second until the first is back.
+        // The volume stays attached while one of its pods is on the node. The PDB keeps the second pod there until the
+        // first is Ready again.
         let pair = attaching(nil).databases(on: ["w-1", "w-1"], sharing: true)
         let both = ["db/pg0": "w-2", "db/pg1": "w-2"]
         PlanCase("pods that share a volume leave together or not at all")
@@ -166,7 +168,7 @@ private enum SharedDiskCases {
             .obstacles([.budgetDeadlock]).forced(["w-1"], both, rounds: 2).isRefused()
             .given(pair.budget("db/all", ["maxUnavailable": 2, "selector": [:]])).only("w-1").waves(count: 1)
             .obstacles([]).forced(["w-1"], both).isRefused(false)
-        // Only w-3 is free while both are out.
+        // Only `w-3` is available while both nodes are out of service.
         for (kind, disk, maySharePlace) in named {
             let two = TestCluster(workers: 3).each(zip(["db/one", "db/two"], twoWorkers)) {
                 $0.controller("ReplicaSet", $1.0)
@@ -183,9 +185,10 @@ private enum SharedDiskCases {
     }
 }
 
-/// Volumes that are still to be made: only where their StorageClass lets them be, and their driver reports room.
+/// Volumes that are not provisioned yet. They can be created only where the StorageClass allows it and the driver
+/// reports capacity.
 private enum VolumeProvisioningCases {
-    /// Zone a has one node, and on it a pod whose next volume has still to be made.
+    /// Zone a has one node, with a pod whose next volume is not provisioned yet.
     static func zonal(_ zones: [String], isEphemeral: Bool) -> TestCluster {
         let topology: FakeAPIJSONValue = [
             "matchLabelExpressions": [["key": .string(TestLabels.zone), "values": SpecBuilder.list(zones)]]
@@ -203,7 +206,8 @@ private enum VolumeProvisioningCases {
             .object("PersistentVolumeClaim", "shop/data", claim)
     }
 
-    /// Nodes with that much free, in GiB, and on some of them pods `a`, `b`, `c` with a new volume of 100 GiB, which is not among that.
+    /// Nodes with this much free storage, in GiB. The pods `a`, `b` and `c` each have an ephemeral volume of 100 GiB,
+    /// which is not counted as free.
     static func lvm(free: [Int], podsOn nodes: [String] = ["w-1"]) -> TestCluster {
         TestCluster().object("CSIDriver", "topolvm.io", ["spec": ["storageCapacity": true]])
             .object("StorageClass", "lvm", ["provisioner": "topolvm.io", "volumeBindingMode": "WaitForFirstConsumer"])
@@ -269,7 +273,7 @@ extension TestCluster {
         return object("CSIStorageCapacity", "topolvm/pool-\(name)", fields)
     }
 
-    /// A pod with a volume of 100 GiB that is made anew with it.
+    /// Adds a pod with an ephemeral volume of 100 GiB.
     fileprivate func podWithEphemeralVolume(
         _ name: String,
         on node: String,
@@ -287,9 +291,11 @@ extension TestCluster {
     }
 }
 
-/// What is in an emptyDir ends with its pod, what is in a folder of the node stays there, and what is deleted lasts only while used.
+/// An `emptyDir` is lost with its pod, and `hostPath` data stays on the node. A deleted claim or volume exists only
+/// while a pod uses it.
 private enum DataLossCases {
-    /// Two nodes, and a workload of one pod of which each container mounts a volume of this source at one of these places.
+    /// Two nodes and a single-pod workload. The pod has one container per mount path, and each mounts a volume of this
+    /// source.
     static func mounting(
         _ source: FakeAPIJSONValue,
         at mountPaths: [String],
@@ -316,7 +322,7 @@ private enum DataLossCases {
         ("Memory", ["/var/lib/mysql"], false), ("HugePages-2Mi", ["/hugepages"], false),
     ]
 
-    /// Files, sockets, and what every node has for itself.
+    /// Host paths without workload data: files, sockets, and folders that every node has.
     static let harmless: [(path: String, type: String)] = [
         ("/srv/my.cnf", "File"), ("/srv/mysql.sock", "Socket"), ("/srv/agent.sock", ""), ("/", ""), ("/var/lib", ""),
         ("/etc/ssl/certs", "Directory"), ("/var/run/docker.sock", ""),
@@ -356,7 +362,7 @@ private enum DataLossCases {
             .never(.emptyDirectory)
             .given(mounting(source, at: mountPaths).with("db-1", "spec", adding: SpecBuilder.pinned(to: "w-1")))
             .never(.emptyDirectory)
-        // Rook's folder lies where its settings say, and its daemons mount it as `/run/ceph`.
+        // The host path of Rook's folder is configurable, but its daemons mount it at `/run/ceph`.
         for (mountPath, warnings) in [("/run/ceph", 0), ("/csi/", 0), ("/running", 1)] {
             PlanCase("a folder in which programs only meet holds no data: \(mountPath)")
                 .given(folder("/srv/rook/exporter", "DirectoryOrCreate", at: mountPath))

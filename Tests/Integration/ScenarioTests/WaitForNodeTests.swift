@@ -2,7 +2,7 @@ import Planning
 import Simulation
 import Testing
 
-/// Pods that can stand nowhere else while their node is out.
+/// Tests pods that fit on no other node while their own node is out of service.
 struct WaitForNodeTests {
     @Test(arguments: PlanCases.of(WaitForNodeCases.cases, KafkaBrokerCases.cases))
     func `a pod waits for its node only as far as its PDB allows`(_ example: PlanCase) throws { try example.check() }
@@ -14,13 +14,13 @@ struct WaitForNodeTests {
 }
 
 private enum WaitForNodeCases {
-    /// A pod on each of these nodes, on which it has to stand.
+    /// One pinned pod on each of these nodes.
     static func pinned(_ kind: String, on places: [String], nodes: Int) -> TestCluster {
         TestCluster(workers: nodes).controller(kind, "shop/db", replicas: places.count)
             .pods("shop/db", on: places, of: kind, pinned: true)
     }
 
-    /// Two workloads with a big pod on each of two nodes. The pods of the first one may have to stay where they are.
+    /// Two workloads, each with a large pod on two nodes. The pods of the first workload can be pinned.
     static func crowded(pinned: Bool) -> TestCluster {
         TestCluster(workers: 4).each(["shop/red", "shop/blue"]) {
             $0.controller("ReplicaSet", $1, replicas: 2, cpu: "3")
@@ -29,7 +29,7 @@ private enum WaitForNodeCases {
     }
 
     @PlanCases static var cases: [PlanCase] {
-        // As CoreDNS has on a cluster that kubeadm made.
+        // Example: CoreDNS in a single-node kubeadm cluster.
         PlanCase("a cluster of one node is serviced though a workload has two pods there")
             .given(
                 pinned("ReplicaSet", on: ["w-1", "w-1"], nodes: 1),
@@ -40,7 +40,7 @@ private enum WaitForNodeCases {
             .given(pinned("StatefulSet", on: ["w-1", "w-1", "w-2"], nodes: 2)).takes(["w-2"])
             .obstacles(only: [.pinnedPod]).advising("…PDB with maxUnavailable 2…")
             .given(pinned("ReplicaSet", on: ["w-1", "w-1", "w-2"], nodes: 2)).takes(inAnyOrder: twoWorkers)
-        // As the operators of PostgreSQL have one for the primary alone.
+        // PostgreSQL operators create a PDB that selects only the primary.
         let led = pinned("StatefulSet", on: twoWorkers, nodes: 3).with("db-0", "metadata.labels.role", "primary")
         PlanCase("two members wait one after another, though a PDB counts only one of them")
             .given(led.budget("shop/primary", ["minAvailable": 0], selecting: ["role": "primary"])).maxOut(3)
@@ -52,18 +52,18 @@ private enum WaitForNodeCases {
             .given(crowded(pinned: false)).maxOut(2).takes(count: 4).waves(count: 2).joined(["w-1", "w-3"])
             .isRefused(false)
 
-        // More pods than an exhaustive search would try.
+        // Too many pods for an exhaustive search.
         let busy = TestCluster(workers: 3).workload("shop/web", on: threeWorkers, spec: SpecBuilder.spread("web"))
             .each(0..<15) { $0.workload("shop/a\($1)", on: [threeWorkers[$1 % 3], threeWorkers[($1 + 1) % 3]]) }
         PlanCase("a pod that no other node could take without breaking its spread waits, whatever else moves")
             .given(busy).takes(inAnyOrder: threeWorkers)
-        // Two of its four pods stand on one node; the budget of one pod at a time bears that one of them is away.
+        // Two of the four pods are on one node. The default budget lets one of them be unavailable.
         let four = TestCluster(workers: 3).controller("ReplicaSet", "shop/web", replicas: 4)
             .pods("shop/web", on: ["w-1", "w-1", "w-2", "w-3"], spec: SpecBuilder.spread("web"))
         PlanCase("the last pod of a node waits for it where its spread leaves no other place")
             .given(four).only("w-1").obstacles([]).holds { $0.moves.count { $0.to == "w-1" } == 1 }
             .reports(.topologySpread).saying("…it waits for w-1…")
-        // The search learns late that `x2-0` may have to wait, and then starts again from where that pod stands now.
+        // The search finds out late that `x2-0` may have to wait. It then restarts from the pod's current node.
         let tainted = TestCluster(workers: 3)
             .with("w-2", "spec.taints", [["key": "dedicated", "value": "x", "effect": "NoSchedule"]])
             .pods("shop/x0", on: ["w-3", "w-3"], cpu: "1500m").pod("shop/x1-0", on: "w-1", cpu: "900m")
@@ -73,7 +73,8 @@ private enum WaitForNodeCases {
     }
 }
 
-/// Five brokers on three nodes, each with a volume of its own: a spread lets one more stand on the emptiest node, and no second.
+/// Five brokers with their own volumes on three nodes. Topology spread allows only one more broker on the emptiest
+/// node.
 private enum KafkaBrokerCases {
     @PlanCases static var cases: [PlanCase] {
         let kafka = TestCluster(workers: 3).statefulSet("shop/kafka", replicas: 5)
@@ -89,7 +90,8 @@ private enum KafkaBrokerCases {
                 let moves = plan.moves.filter { $0.from == "w-1" }
                 return moves.count == 2 && moves.count { $0.to == "w-1" } == 1
             }
-        // If the one that waits left first, it would find no place, and its budget would keep the other one there.
+        // If the waiting pod were evicted first, it would be unschedulable, and the PDB would block the second
+        // eviction.
         let places = ["shop/kafka-0": "w-1", "shop/kafka-3": "w-3"]
         PlanCase("the last broker waits only if it could also have gone first")
             .given(kafka).only("w-1").takes(["w-1"]).forced(["w-1"], places, rounds: 2).isRefused(false)
@@ -98,9 +100,9 @@ private enum KafkaBrokerCases {
     }
 }
 
-/// What a plan names as the obstacles of a node whose pods would have to wait for it.
+/// The obstacles that a plan reports for a node whose pods would have to wait for it.
 private enum BlockedNodeCases {
-    /// A pod of 1 core on each of these nodes, of which a PDB lets one go at a time.
+    /// A pod of 1 core on each of these nodes, with a PDB that allows one eviction at a time.
     static func database(
         on nodes: [String] = threeWorkers,
         pinned: Bool = false,
@@ -110,7 +112,7 @@ private enum BlockedNodeCases {
             .pods("shop/db", on: nodes, of: "StatefulSet", cpu: "1", pinned: pinned, spec: spec)
     }
 
-    /// Two workers, and nodes whose only GPU a workload of one pod uses.
+    /// Two workers, and GPU nodes whose only GPU is used by a single-pod workload.
     static func gpus(_ nodes: [String]) -> TestCluster {
         TestCluster(workers: 2).nodes(nodes, status: SpecBuilder.offering("nvidia.com/gpu"))
             .each(nodes) {
@@ -132,7 +134,7 @@ private enum BlockedNodeCases {
                 .given(cordoned).waiving(.externalCordon, ["w-1"]).obstacles([rule]).waivable(as: nil)
                 .saying("…it cannot wait for w-1, which stays cordoned")
         }
-        // Another node with a GPU could be freed, or have one more.
+        // With a second GPU node, the user could free that GPU or add one, so the pod does not wait.
         PlanCase("the only pod of a workload waits for the only node with a GPU")
             .given(gpus(["gpu-1"])).only("gpu-1").moves(to: ["gpu-1"]).obstacles([]).reports(.noCapacity)
             .saying("…nvidia.com/gpu…")
@@ -140,7 +142,7 @@ private enum BlockedNodeCases {
                 "…nvidia.com/gpu…"
             )
 
-        // A pod without a controller keeps the node as well.
+        // A pod without a controller also blocks the node.
         let two = database(on: ["w-1", "w-1", "w-2"], pinned: true)
         PlanCase("pods that their PDB lets wait only one by one are told of at once, whatever else keeps the node")
             .given(two).obstacles([.pinnedPod, .pinnedPod]).saying("…shop/db lets 1 go at once, and 2 would be away…")

@@ -3,7 +3,7 @@ import ClusterModel
 import TestSupport
 import Testing
 
-/// Every figure against a calculation that walks second by second over what each observer last said.
+/// Compares every availability figure with a naive calculation that checks each second.
 struct AvailabilityTotalsTests {
     @Test(arguments: 0..<1000) func `the figures equal those of a count of seconds`(seed: UInt64) {
         var random = SplitMix(seed: seed)
@@ -125,7 +125,7 @@ struct AvailabilityTotalsTests {
 }
 
 enum RandomObservations {
-    /// What one observer says, second by second.
+    /// The random health observations of one observer, sorted by time.
     static func observer(_ random: inout SplitMix) -> [HealthStep] {
         (0..<random.below(12)).map { _ in
             step(Int64(random.below(120)), random.below(3), random.below(4), observed: random.below(4) > 0)
@@ -138,14 +138,14 @@ enum RandomObservations {
     }
 }
 
-/// The other calculation: a state for each second, then a walk over the seconds.
+/// The naive calculation: finds the state of each second, then sums up the seconds.
 struct NaiveAvailabilityCounter {
     enum HealthState { case unknown, up, down }
     struct CountedOutage {
         var start: Int64
         var down: Int64
         var planned: Int64
-        /// All its seconds, if it ended in the window.
+        /// The total length of the outage in seconds. Nil unless it ended in the window.
         var repair: Int64?
     }
 
@@ -159,9 +159,9 @@ struct NaiveAvailabilityCounter {
         var open = false
         var plannedEnd: Int64 = 0
         var lastUp: Int64?
-        // Of the outage that goes on: all its seconds, the last of them, and its place among those that count.
+        // For the current outage: its total seconds, its last second, and its index in `outages`.
         var (whole, lastDown, index): (Int64, Int64, Int?) = (0, 0, nil)
-        // Nobody says anything after second 120.
+        // There are no observations after second 120.
         for second in -1..<max(window.upperBound, 122) {
             let state = Self.state(own, at: second)
             let counts = window.contains(second)
@@ -204,7 +204,7 @@ struct NaiveAvailabilityCounter {
         Self.mean(outages.filter(isMeant).compactMap(\.repair))
     }
 
-    /// The same second where there is none.
+    /// The end of the maintenance that contains `second`. Returns `second` if there is none.
     private static func end(of maintenance: [Range<Int64>], at second: Int64) -> Int64 {
         var end = second
         while let next = maintenance.first(where: { $0.contains(end) }) { end = next.upperBound }
@@ -217,7 +217,7 @@ struct NaiveAvailabilityCounter {
 
     private static func state(_ observers: [[HealthStep]], at second: Int64) -> HealthState {
         let observations = observers.compactMap { $0.last { $0.at <= moment(second) } }.filter(\.observed)
-        // The newest word counts; of two at once the worse one, then the first.
+        // The newest observation wins. On a tie the worse one wins, and then the first.
         guard let best = observations.min(by: { ($1.at, $0.healthy) < ($0.at, $1.healthy) }) else { return .unknown }
         return best.healthy == 0 && best.wanted > 0 ? .down : .up
     }

@@ -2,14 +2,14 @@ import Availability
 import Testing
 
 struct HealthTimelineTests {
-    /// What a workload went through, step by step, and what that comes to over seconds 0 to 100.
+    /// The health steps of a workload, and the expected figures for the seconds 0 to 100.
     struct TimelineCase: CustomTestStringConvertible, Sendable {
         let testDescription: String
         let steps: [HealthStep]
         let down, below, gaps: [Interval]
         let availability: Double?
 
-        /// What is down is below what is wanted too.
+        /// `below` defaults to `down`, because a workload that is down also has fewer pods than it wants.
         init(
             _ name: String,
             _ steps: HealthStep...,
@@ -85,7 +85,7 @@ struct HealthTimelineTests {
     }
 }
 
-/// Seconds 0 to 100, of which somebody looked at 0 to 20 and 30 to 90.
+/// The window is seconds 0 to 100. Only the seconds 0 to 20 and 30 to 90 were observed.
 struct PresenceTests {
     @Test(arguments: [
         ("all the time", [step(-10, 1, 1)], span(0, 100)),

@@ -4,8 +4,8 @@ import TestSupport
 import Testing
 
 struct ObservationSourceTests {
-    /// A watcher that is killed and restarted, that loses the API, and that writes only what differs from what it wrote
-    /// before: what it then knows is what was true while it looked, no second more and none twice.
+    /// Simulates a watcher that is restarted, loses the API, and writes only changes. Its record must match the truth
+    /// for exactly the seconds that it observed.
     @Test(arguments: 0..<300) func `interrupted watching counts each observed second exactly once`(seed: UInt64) {
         var random = SplitMix(seed: seed)
         let truth = (0..<200).map { _ in random.below(6) }.map { $0 == 0 ? 0 : 1 }

@@ -52,7 +52,7 @@ struct ProbeSpanTests {
         #expect(queue.end(numbers[3], .failed).map(\.at) == [moment(3), moment(9)])
     }
 
-    /// What is looked at goes up and down at random moments; the looks come at random times after they are due.
+    /// The target goes up and down at random times. Each probe runs a random delay after it is due.
     @Test(arguments: 1...UInt64(TestThoroughness.cases(60, of: 300)))
     func `no figure is off by more than an interval for each end of an outage`(seed: UInt64) {
         var random = SplitMix(seed: seed)
@@ -79,7 +79,7 @@ struct ProbeSpanTests {
         #expect(measured <= .milliseconds(truth) + slack && measured + slack >= .milliseconds(truth))
         #expect(record.maxPossibleDowntime(outages) >= .milliseconds(truth) - .milliseconds(2 * interval))
         #expect(record.timeline.unobserved(in: window).isEmpty)
-        // Another way: each look stands for the time to the next.
+        // An independent calculation: each probe result holds until the next probe.
         let counted = zip(results, results.dropFirst()).reduce(Int64(0)) { sum, pair in
             pair.0.1 == .failed ? sum + pair.1.0 - pair.0.0 : sum
         }

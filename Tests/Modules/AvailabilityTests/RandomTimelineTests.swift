@@ -3,7 +3,7 @@ import ClusterModel
 import TestSupport
 import Testing
 
-/// Checks the timeline against counting every single millisecond.
+/// Compares the timeline's results with a naive count of every millisecond.
 struct RandomTimelineTests {
     @Test(arguments: UInt64(1)...400) func `the intervals agree with counting milliseconds`(seed: UInt64) {
         var random = SplitMix(seed: seed)
@@ -48,7 +48,7 @@ struct RandomTimelineTests {
     }
 }
 
-/// The same figures by looking at one millisecond after the other.
+/// Computes the same figures naively, one millisecond at a time.
 private struct MillisecondCounter {
     var down = 0
     var below = 0

@@ -3,7 +3,7 @@ import ClusterModel
 
 typealias HealthStep = HealthTimeline.Step
 
-/// From this second on nobody looks at a thing that was down.
+/// The start of an observation gap. The last known state is down.
 func gapStart(_ second: Int64) -> HealthStep { step(second, 0, 1, observed: false) }
 
 func step(_ second: Int64, _ healthy: Int, _ wanted: Int, observed: Bool = true) -> HealthStep {

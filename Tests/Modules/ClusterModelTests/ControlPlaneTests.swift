@@ -4,13 +4,13 @@ import Testing
 struct ControlPlaneTests {
     private let member: Labels = ["node-role.kubernetes.io/control-plane": ""]
 
-    /// Of the nodes `a` to `d`.
+    /// Returns the control plane of a cluster with the nodes `a` to `d`.
     private func plane(_ labels: [String: Labels] = [:], _ pods: [Pod] = []) -> ControlPlane {
         let nodes = ["a", "b", "c", "d"].map { Node(name: $0, labels: labels[$0] ?? [:], allocatable: .zero) }
         return Cluster(nodes: nodes, pods: pods).controlPlane
     }
 
-    /// A static one.
+    /// Returns a static pod.
     private func pod(
         _ name: String,
         on node: String,

@@ -1,7 +1,7 @@
 import ClusterModel
 import Testing
 
-/// What goes over from one machine to the next, and what tells of the machine itself.
+/// Checks which metadata is copied to a replacement node, and which is specific to the machine.
 @Suite struct CustomNodeMetadataTests {
     @Test(arguments: [
         ("pool", "gpu", true), ("node-role.kubernetes.io/worker", "", true), ("example.com/rack", "7", true),

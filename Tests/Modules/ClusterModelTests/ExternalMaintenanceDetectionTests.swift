@@ -2,12 +2,12 @@ import ClusterModel
 import Testing
 
 struct ExternalMaintenanceDetectionTests {
-    /// What others write on a node.
+    /// A marker that another tool sets on a node.
     enum NodeMarker {
         case label(String, String)
         case annotation(String, String = "")
         case taint(String, String = "", Taint.Effect = .noSchedule)
-        /// One that is True.
+        /// A node condition with the status True.
         case condition(String)
     }
 
@@ -31,7 +31,7 @@ struct ExternalMaintenanceDetectionTests {
     private static let drain = [openShift("desiredDrain", "drain-b"), openShift("lastAppliedDrain", "uncordon-a")]
     private static let aws = "aws-node-termination-handler"
 
-    /// By what the sources and manuals of the operators say that they write.
+    /// The markers of each tool, taken from its source code and documentation.
     static let activeMarkers: [(name: String, stage: ExternalMaintenance.State, signs: [NodeMarker])] = [
         ("the machine-config operator", .working, [openShift("state", "Degraded")]),
         ("the machine-config operator", .working, [openShift("state", "Done")] + drain),

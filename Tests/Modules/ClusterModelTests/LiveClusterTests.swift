@@ -2,7 +2,7 @@ import ClusterModel
 import TestSupport
 import Testing
 
-/// What is followed change by change answers as the whole picture does.
+/// Checks that an incrementally updated `LiveCluster` gives the same answers as a full snapshot.
 struct LiveClusterTests {
     private static let rules: [DisruptionBudget.Rule] = [.maxUnavailable(.count(1)), .minAvailable(.percent(50))]
 
@@ -101,11 +101,11 @@ struct LiveClusterTests {
         }
     }
 
-    /// The names are `p-0` to `p-8`.
+    /// Compares the pod names as strings, which works for `p-0` to `p-8`.
     private func isBehindAnother(_ pod: Pod, in whole: Cluster) -> Bool {
         guard let id = pod.workload, whole.workloads[id]?.isOrdered == true else { return false }
         return whole.pods.contains { other in
-            // A machine that is not Ready ends none.
+            // A terminating pod is stuck if its node is not Ready.
             let isBroken = other.terminating ? other.node.flatMap(whole.node)?.ready == false : !other.ready
             return other.workload == id && !other.isFinished && isBroken && other.id.name < pod.id.name
         }

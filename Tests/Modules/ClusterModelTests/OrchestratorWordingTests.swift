@@ -3,7 +3,7 @@ import Foundation
 import Testing
 
 struct OrchestratorWordingTests {
-    /// So a plan can still be read once advice has got further words.
+    /// Advice texts are not stored, so that old plan files stay readable when new texts are added.
     @Test func `a plan file stores the orchestrator's terms but not its advice texts`() throws {
         var terms = OrchestratorWording()
         (terms.pod, terms.requests) = ("task", "the reservations of its service")

@@ -8,7 +8,7 @@ struct PodTemplateRangesTests {
         return pod
     }
 
-    /// Three twins, and one pod that stands among them by its name.
+    /// Three pods from one template, and another pod that sorts between them by name.
     private static var cluster: Cluster {
         let first = pod("web-1")
         return Cluster(nodes: [], pods: [first, pod("web-2", like: first), pod("web-2b"), pod("web-3", like: first)])

@@ -26,7 +26,7 @@ struct QuantityParserTests {
         #expect(QuantityParser.milli(text) == milli)
     }
 
-    /// Kubernetes caps at 2^63-1 as well.
+    /// Kubernetes also caps quantities at 2^63-1.
     @Test(arguments: ["100E", "8Ei", "1e19", "1e99999999999999999999", "99999999999999999999999999999999", "9.3E"])
     func `amounts beyond 64 bits count as the largest one`(text: String) {
         #expect(QuantityParser.units(text) == .max)

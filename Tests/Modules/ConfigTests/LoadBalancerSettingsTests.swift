@@ -2,7 +2,7 @@ import Config
 import Testing
 
 @Suite struct LoadBalancerSettingsTests {
-    /// The answer to `show stat` of a HAProxy with two servers, whose names are not those of the hosts.
+    /// The output of `show stat` for an HAProxy with two servers. The server names differ from the host names.
     private static let table = """
         # pxname,svname,qcur,qmax,scur
         web,FRONTEND,,,0
@@ -31,13 +31,13 @@ import Testing
     @Test func `the HAProxy scripts set a server to drain, then maint, then ready`() throws {
         let settings = LoadBalancerSettings(via: [], haproxy: "/run/admin.sock", servers: ["web/$HOST"])
         let states = try [settings.drainScript, #require(settings.disableScript), settings.enableScript].map { script in
-            // What HAProxy is told comes back as a complaint.
+            // The fake `socat` echoes the HAProxy command, and the script prints it as an error reply.
             try run(script, "app1", socat: "cat").text
         }
         #expect(states == ["drain", "maint", "ready"].map { "set server web/app1 state \($0)\n" })
     }
 
-    /// Runs a line of the settings with a program in the place of `socat`.
+    /// Runs a script from the settings with a fake `socat`.
     private func run(
         _ script: String,
         _ host: String,

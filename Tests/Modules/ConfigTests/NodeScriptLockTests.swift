@@ -2,7 +2,7 @@ import Config
 import Foundation
 import Testing
 
-/// Scripts of one node beside each other, in every shell that a node may have, with `flock` and without.
+/// Tests concurrent scripts on one node, in every shell that a node may have, with and without `flock`.
 @Suite struct NodeScriptLockTests {
     private struct FakeNode {
         let machine: ShellSandbox
@@ -22,13 +22,13 @@ import Testing
             )
         }
 
-        /// - Returns: its output, and its exit code after that.
+        /// - Returns: The script's output, followed by its exit code.
         func run(_ script: String, node: String = "n", _ ticket: ScriptFencingToken? = nil) throws -> String {
             let result = try machine.run(shell + ["-s"], input: text(script, node: node, ticket))
             return "\(result.text)\(result.code)"
         }
 
-        /// Leaves only the lock of a holder that was killed.
+        /// Replaces all locks with a stale lock of a killed holder.
         func leaveLock(of holder: String) throws {
             try machine.run(["sh", "-c", "rm -rf ~/.evenkeel-locks; mkdir ~/.evenkeel-locks"])
             try machine.write("\(holder)\n", to: ".evenkeel-locks/lock-n~7")
@@ -90,7 +90,7 @@ import Testing
     @Test(arguments: ShellSandbox.shells, [true, false])
     func `the lock of a killed holder does not block a script`(shell: [String], hasFlock: Bool) throws {
         let node = try FakeNode(shell, hasFlock)
-        // Its process is another one's now, or its boot is over.
+        // The holder's PID now belongs to another process, or the node has rebooted since.
         for holder in ["1 0 x", "4194304 7 x", ""] {
             try node.leaveLock(of: holder)
             #expect(try node.run("echo ran") == "ran\n0", "\(holder)")
@@ -102,7 +102,7 @@ import Testing
     func `only one of several concurrent scripts takes over a stale lock`(shell: [String]) throws {
         let node = try FakeNode(shell, false)
         try node.machine.write(node.text("mkdir ~/inside || touch ~/two; touch ~/ran; rmdir ~/inside"), to: "other")
-        // A pipeline, as a shell waits for all of its programs by itself.
+        // Starts the scripts as a pipeline, because a shell waits for all commands of a pipeline.
         let starters = Array(repeating: #""$@" -s <~/other >/dev/null 2>&1"#, count: 6).joined(separator: " | ")
         for _ in 1...3 {
             try node.leaveLock(of: "4194304 7 x")
@@ -121,7 +121,8 @@ import Testing
 
     @Test(arguments: ShellSandbox.shells, [true, false])
     func `a script still runs if the lock folder cannot be created`(shell: [String], hasFlock: Bool) throws {
-        // Root has a second place, which all tests of this machine share.
+        // Root falls back to `/run/evenkeel-locks`, which all tests on this machine share. So the node name must be
+        // unique.
         let (node, name) = (try FakeNode(shell, hasFlock), UUID().uuidString)
         try node.machine.write("no folder", to: ".evenkeel-locks")
         #expect(try node.run("echo ran", node: name) == "ran\n0")

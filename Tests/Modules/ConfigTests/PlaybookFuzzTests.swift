@@ -1,4 +1,4 @@
-// Playbooks and settings of random and mutated text: complaints, but no crash and no hang.
+// Loads random and mutated text as playbooks and as settings. Errors are fine, but crashes and hangs are not.
 import Config
 import TestSupport
 import Testing
@@ -12,7 +12,7 @@ import Testing
     ]
 
     private func tryBoth(_ text: String) {
-        // Either outcome is good; what counts is that there is one, and that a refusal says of which file.
+        // Loading may succeed or fail. It must end, and an error must name the file.
         expectNamed("p.yaml") { _ = try Playbook.load(file: "p.yaml", text: text) }
         expectNamed("e.yaml") { _ = try Settings.load(file: "e.yaml", text: text) }
     }

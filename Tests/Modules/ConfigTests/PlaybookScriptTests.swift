@@ -103,7 +103,7 @@ import Testing
 }
 
 extension SplitMix {
-    /// Text of up to 60 scalars: mostly what a shell gives a meaning to, and any other but NUL.
+    /// Random text of up to 60 scalars: mostly shell metacharacters, and otherwise any scalar except NUL.
     fileprivate mutating func text() -> String {
         let signs = Array("'\"\\$`(){}[]<>|&;#~*?!= \t\n\r%-aE0".unicodeScalars)
         var text = String.UnicodeScalarView()

@@ -1,4 +1,4 @@
-// Files in a playbook: read, checked, and their paths filled in.
+// Tests the parsing of a playbook's uploads, and variable expansion in their paths.
 import Config
 import Testing
 

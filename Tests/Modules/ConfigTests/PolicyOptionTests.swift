@@ -4,7 +4,7 @@ import Testing
 @testable import Config
 
 struct PolicyOptionTests {
-    /// By key: its value in the settings, and the same as it is typed.
+    /// For each key: a value as written in the settings file, and the same value as command-line arguments.
     private static let samples: [String: (written: String, typed: [String])] = [
         "maxOut": ("10%", ["10%"]), "perZone": ("2", ["2"]), "oneZoneAtATime": ("true", ["true"]),
         "pools": ("[{label: pool=gpu, maxOut: 1}, {label: '!spot', maxOut: 20%}]", ["pool=gpu=1", "!spot=20%"]),

@@ -11,7 +11,7 @@ import Testing
         let machine = try ShellSandbox(programs: tool.map { ["timeout": $0] } ?? [:])
         try machine.run(["ln", "-s", "/bin/sh", "/bin/true", "/bin/cat", "\(machine.folder)/bin"])
         let text = try RemoteScriptRenderer.render("echo ran", environment: [:], timeout: .milliseconds(1500))
-        // The folders that the text adds hold the machine's own `timeout` nowhere on a usual system.
+        // The rendered script adds folders to `PATH`. On a typical system, none of them contains the real `timeout`.
         let result = try machine.run(["PATH=\(machine.folder)/bin", "sh", "-s"], input: text)
         #expect(result.text == output && result.code == 0)
     }
@@ -20,7 +20,7 @@ import Testing
     func `a script is ended when its time is up`(shell: [String]) throws {
         let text = try RemoteScriptRenderer.render("echo started; sleep 600", environment: [:], timeout: .seconds(1))
         let result = try ShellSandbox().run(shell + ["-s"], input: text)
-        // busybox adds that the script was killed.
+        // busybox also prints that the script was killed.
         #expect(result.text.hasPrefix("started\n"))
         let outcome = ScriptExitResult(exitCode: result.code, elapsed: .seconds(1), timeout: .seconds(1))
         #expect(outcome == .timedOut)

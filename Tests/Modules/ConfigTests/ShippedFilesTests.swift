@@ -61,7 +61,8 @@ extension Playbook {
         #expect(own.inputs.map(\.name).sorted() == main.inputs.map(\.name).sorted())
     }
 
-    /// The library waits for locks, and keeps holds and configuration files.
+    /// Playbooks must use the library's functions. These wait for locks, and keep package holds and configuration
+    /// files.
     @Test func `no playbook calls a package manager itself`() throws {
         let scripts = try Self.playbooks.flatMap { try playbook($0).scripts }
         #expect(scripts.filter { $0.contains(/\b(apt|apt-get|dpkg|dnf|rpm|zypper) +[a-z-]/) } == [])
@@ -120,7 +121,7 @@ extension Playbook {
         }
     }
 
-    /// The keys of the mappings at a path such as `nodes[]`, `match`.
+    /// The keys of all mappings at a path, such as `["nodes[]", "match"]`.
     private func keys(of path: [String], in node: Yams.Node) -> Set<String> {
         guard let first = path.first else { return Set(node.mapping?.keys.compactMap(\.string) ?? []) }
         let rest = Array(path.dropFirst())

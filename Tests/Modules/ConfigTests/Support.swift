@@ -2,16 +2,17 @@ import Config
 import Foundation
 import TestSupport
 
-/// A folder in which programs run, as their HOME; they find those of its `bin` first. It goes with its last use.
+/// A temporary folder that is the HOME of test programs. Its `bin` comes first in `PATH`. The folder is removed on
+/// deinit.
 final class ShellSandbox {
     let folder = FileManager.default.temporaryDirectory.appending(path: "playbooks-\(UUID().uuidString)").path
 
-    /// The shells of this machine that a node may have as `sh`.
+    /// The shells installed on this machine that a node could have as `sh`.
     static let shells: [[String]] = [["sh"], ["bash", "--posix"], ["busybox", "sh"]].filter { shell in
         (try? ShellSandbox().run(shell + ["-c", "exit 0"]))?.code == 0
     }
 
-    /// - Parameter programs: shell scripts by their names.
+    /// - Parameter programs: Shell scripts to install in `bin`, by name.
     init(programs: [String: String] = [:]) throws {
         try FileManager.default.createDirectory(atPath: "\(folder)/bin", withIntermediateDirectories: true)
         for (name, script) in programs {
@@ -31,7 +32,7 @@ final class ShellSandbox {
         String(decoding: try Data(contentsOf: URL(filePath: "\(folder)/\(name)")), as: UTF8.self)
     }
 
-    /// Runs a program to its end; its command may begin with variables.
+    /// Runs a command and waits for it to exit. The command may start with `NAME=VALUE` assignments.
     @discardableResult
     func run(_ command: [String], input: String = "") throws -> (text: String, errors: String, code: Int32) {
         try write(input, to: "in")

@@ -3,15 +3,16 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Bad files, and the complaints that must be made about them, exactly and in this order.
+/// Tests invalid files against the exact error messages that they must produce, in order.
 @Suite struct YAMLDiagnosticTests {
     struct InvalidFile: Sendable, CustomTestStringConvertible {
         let testDescription: String
         let text: String
-        /// Without the file's name.
+        /// The expected messages, without the file name.
         let expectedErrors: [String]
 
-        /// A case of a file in `Problems` is `== NAME`, the text, and a line with `!! ` for each complaint.
+        /// Reads the cases of a file in `Problems`. Each case has a line `== NAME`, the text, and one line with `!! `
+        /// for each expected error.
         static func all(in name: String) throws -> [InvalidFile] {
             try ("\n" + Project.text(of: "Tests/Modules/ConfigTests/Problems/\(name)")).dropLast().split(
                 separator: "\n== "
@@ -33,7 +34,7 @@ import Testing
         }
     }
 
-    /// What would not show in a file of cases.
+    /// Cases that would be unreadable in a case file: invisible characters and very long text.
     private static let inlineCases = [
         ("a tab", "name: a\nsteps:\n\t- name: x\n", "3:1: a tab cannot indent YAML (use spaces)"),
         (

@@ -8,7 +8,7 @@ import Testing
 @testable import ECS
 
 struct AWSCredentialTests {
-    /// Answers by the URL's end.
+    /// Returns the response whose key matches the end of the request URL.
     private struct StubAWSTransport: AWSTransport {
         var answers: [String: String] = [:]
 

@@ -5,7 +5,7 @@ import Testing
 
 @testable import ECS
 
-/// Against the published examples of Signature Version 4.
+/// Checks request signing against the published examples of AWS Signature Version 4.
 struct AWSRequestSignerTests {
     private let credentials = AWSCredentials(keyID: "AKIDEXAMPLE", secret: "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY")
     private let time = Instant(text: "2015-08-30T12:36:00Z")

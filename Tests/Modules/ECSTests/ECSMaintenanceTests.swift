@@ -40,7 +40,7 @@ struct ECSMaintenanceTests {
         #expect(isCleanedUp(harness))
     }
 
-    /// The developer guide rounds the least number up, and the greatest down.
+    /// According to the ECS developer guide, the minimum is rounded up and the maximum is rounded down.
     @Test(arguments: [(4, 50, 100, 2), (4, 100, 200, 4), (3, 34, 100, 2), (3, 100, 134, 3)])
     func `a service keeps its minimum of healthy tasks, rounded as in ECS`(
         _ desired: Int,
@@ -116,7 +116,7 @@ struct ECSMaintenanceTests {
         #expect(plan.obstacles.contains { $0.rule == .hostPort }, "\(plan.findings)")
     }
 
-    /// A c5.large has three network interfaces, and one of them is its own.
+    /// A c5.large has three network interfaces. The host itself uses one.
     private static func network(of count: Int, tasks: Int, _ attributes: [String: String]) -> ECSRunHarness {
         let hosts = (1...count).map { FakeECS.FakeInstance(name: "i-\($0)", attributes: attributes, interfaces: 2) }
         return ECSRunHarness(hosts, [FakeECS.Service(name: "web", desired: tasks, usesInterfaces: true)])
@@ -154,7 +154,7 @@ struct ECSMaintenanceTests {
         hosts[2].attributes = ["ecs.capability.external": "1"]
         let needy = FakeECS.Service(name: "files", desired: 1, cpu: 3000, needs: ["ecs.capability.efs"])
         let inCloud = FakeECS.Service(name: "web", desired: 1, cpu: 3000, launchType: "EC2")
-        // Each fills one of the two hosts that will do, and the third one would have room.
+        // Each task fills one of the two eligible hosts. The third host has free capacity but is not eligible.
         let plan = try #require(try ECSRunHarness(hosts, [needy, inCloud]).plan())
         #expect(plan.nodes == ["i-3"], "\(plan.findings)")
     }
@@ -174,7 +174,7 @@ struct ECSMaintenanceTests {
         #expect(plan.nodes.isEmpty, "\(plan.findings)")
     }
 
-    /// ECS rounds the healthy tasks up, and the greatest number down.
+    /// ECS rounds the minimum of healthy tasks up, and the maximum of tasks down.
     @Test(arguments: [
         (1, 50, 150, 200, 0, "200 or more, or its minimumHealthyPercent to 0, which stops its only task"),
         (2, 51, 149, 150, 50, "150 or more, or its minimumHealthyPercent to 50 or less"),

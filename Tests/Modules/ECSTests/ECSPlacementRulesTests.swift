@@ -27,7 +27,7 @@ struct ECSPlacementRulesTests {
             ("not(attribute:ssd exists) and attribute:x == 1", false),
             ("agentVersion >= 1.9.0", true), ("agentVersion < 1.9.0", false),
             ("attribute:stack == \"production\" && !(attribute:gpu exists)", true),
-            // What changes with every task is of no weight where the rest decides.
+            // A condition on tasks cannot be evaluated, unless the rest of the expression decides the result.
             ("task:group == service:web", nil), ("task:group == service:web and attribute:gpu exists", false),
             ("attribute:stack", nil), ("attribute:stack == ", nil), ("(attribute:ssd exists", nil),
         ] as [(String, Bool?)]
@@ -46,12 +46,12 @@ struct ECSPlacementRulesTests {
         #expect(choice.affinity.first?.matchFields.first?.values == ["i-2"] && choice.unknown.isEmpty)
     }
 
-    /// From the developer guide's table of instance types.
+    /// The limits come from the table of instance types in the ECS developer guide.
     @Test(
         arguments: [
             ("c5.large", false, 2), ("c5.large", true, 10), ("m5.xlarge", false, 3), ("m6g.2xlarge", true, 40),
             ("r7g.medium", false, 1), ("r5.16xlarge", false, 14), ("t3.medium", false, 2), ("t3a.small", false, 1),
-            // Nothing dependable is known of these.
+            // No reliable limit is known for these types.
             ("m7i-flex.large", true, nil), ("g5.xlarge", true, nil), ("q1.large", false, nil),
         ] as [(String, Bool, Int64?)]
     )

@@ -12,7 +12,7 @@ import Synchronization
 @testable import ECS
 @testable import FakeECS
 
-/// A whole campaign over a practice ECS in virtual time, by the production runner.
+/// Plans and executes runs against a fake ECS in virtual time, with the real `RunExecutor`.
 final class ECSRunHarness: Sendable {
     static let start = Instant(milliseconds: 1_780_000_000_000)
 
@@ -41,7 +41,7 @@ final class ECSRunHarness: Sendable {
         return try await ECSCluster.connect(to: "shop", by: api, time: time)
     }
 
-    /// Plays `body` until it ends; nil where it never would.
+    /// Runs `body` in virtual time and returns its result. Nil if it would never finish.
     func play<Value: Sendable>(_ body: @escaping @Sendable () async throws -> Value) throws -> Value? {
         try stage.run(body, pass: { self.fakeECS.pass(to: $0) })?.get()
     }
@@ -58,7 +58,7 @@ final class ECSRunHarness: Sendable {
         }
     }
 
-    /// Carries the plan out, with a new process after each of these times.
+    /// Executes the plan. Kills and restarts the run after each duration in `pauses`.
     func run(_ plan: Plan, killedAfter pauses: [Duration] = []) throws -> RunConclusion? {
         for pause in pauses {
             let end = try play { try await self.runUntil(self.stage.now + pause, plan) }
@@ -67,7 +67,7 @@ final class ECSRunHarness: Sendable {
         return try play { try await self.makeExecutor(plan).run() }
     }
 
-    /// Empties a host by hand.
+    /// Drains one host, as `evenkeel drain` does.
     func drain(_ node: String) throws -> RunConclusion? {
         try play {
             let cluster = try await self.connect()
@@ -97,7 +97,7 @@ final class ECSRunHarness: Sendable {
         }
     }
 
-    /// Nil where its time was up first.
+    /// Executes the plan until `end`. Nil if the run has not finished by then.
     private func runUntil(_ end: Instant, _ plan: Plan) async throws -> RunConclusion? {
         try await withThrowingTaskGroup(of: RunConclusion?.self) { group in
             group.addTask { try await self.makeExecutor(plan).run() }
@@ -149,7 +149,7 @@ extension ECSRunHarness: NodeShell {
         StepReport(name: "needed", outcome: .done)
     }
 
-    /// A reboot: the agent is away for a minute, and all that still runs there ends.
+    /// Simulates a reboot: the ECS agent disconnects for a minute, and all remaining tasks on the host stop.
     func perform(
         _ step: PlaybookStep,
         on node: NodeSSHTarget,
@@ -178,7 +178,6 @@ extension ECSRunHarness: NodeShell {
     }
 }
 
-/// A run's record in memory.
 private final class InMemoryRunJournal: RunJournal {
     private let record = Mutex<(runs: [RunRecord], events: [RecordedEvent])>(([], []))
 

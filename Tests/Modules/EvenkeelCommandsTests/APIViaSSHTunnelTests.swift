@@ -3,9 +3,9 @@ import TestSupport
 import Testing
 
 extension EndToEndTests {
-    /// The API reached through a node's SSH, by the command itself.
+    /// Tests commands that reach the API server through an SSH tunnel to a node.
     struct APIViaSSHTunnelTests {
-        /// Changes the settings to a way through a node, whose kubeconfig lies on the nodes, which are this machine.
+        /// Configures a route through a node, with the kubeconfig stored on that node. All nodes are the test machine.
         private func reach(_ site: SSHClusterFixture, via route: String, kubeconfig: String? = nil) throws {
             if site.scratch.has("kubeconfig") { try site.scratch.move("kubeconfig", to: "on-node") }
             let line = "kubernetes: {via: \(route), kubeconfig: \(kubeconfig ?? site.scratch.path("on-node"))}"
@@ -50,7 +50,7 @@ extension EndToEndTests {
                     try reach(site, via: route.via, kubeconfig: route.kubeconfig)
                     try await site.run("lock show", exits: 1).complains(route.clue)
                 }
-                // An API server that is not up on the node is named with the node.
+                // If the API server on the node is down, the error names the node.
                 try reach(site, via: "127.0.78.1")
                 try site.scratch.replace(/127.0.0.1:\d+/, with: "127.0.0.1:1", in: "on-node")
                 try await site.run("lock show", exits: 1)
@@ -58,7 +58,7 @@ extension EndToEndTests {
             }
         }
 
-        /// Ends the sshd whose process is in `gate.pid` with all of its connections, as a node does that goes down.
+        /// A step that kills the sshd in `gate.pid` and all its connections, as if that node went down.
         private static let killTunnelHostScript = #"""
             if test "$NODE" = worker-2; then
                 gate=$(cat "${SERVICED%/*}/gate.pid")

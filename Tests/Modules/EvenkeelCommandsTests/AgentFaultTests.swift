@@ -3,7 +3,7 @@ import Simulation
 import Subprocess
 import Testing
 
-/// What may befall a site that nobody can enter, by malice or by accident.
+/// Tests how the agent handles attacks and accidents at a remote site without user access.
 struct AgentFaultTests {
     /// A step that takes a second on the first node.
     private static let slow = #"\#(SSHClusterFixture.countingScript); test "$(wc -l < "$SERVICED")" -gt 1 || sleep 1"#
@@ -87,7 +87,7 @@ struct AgentFaultTests {
     @Test func `a snapshot that cannot be taken is reported with its reason, and not tried again`() async throws {
         try await SSHClusterFixture.takingOrders { site in
             try await site.order("orders/1.order", "--action check")
-            // The file of the names has no place.
+            // A folder at this path makes writing the name map fail.
             try site.scratch.makeFolder("state/agent/names-2.tsv")
             try await site.pollOnce()
             try await site.overview().prints("customer-a needs you: snapshot: ")

@@ -2,15 +2,15 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `kill -9` of the real agent before each of its effects, and what the next one makes of it.
+/// Kills the real agent with SIGKILL before each of its side effects, and checks that the next agent recovers.
 extension EndToEndTests {
     struct AgentKillTests {
-        /// Beyond the last effect of a look; the test says so where there are more.
+        /// A number above the count of side effects in one poll. The test fails if a poll has more.
         private static let last = 120
 
-        /// Looks, and is killed before the effect of this number.
+        /// Runs one poll of the agent, and kills it before side effect number `effect`.
         ///
-        /// - Returns: whether it came to its end before.
+        /// - Returns: true if the poll finished before the kill.
         private static func poll(_ site: SSHClusterFixture, killedBefore effect: Int) async throws -> Bool {
             let variables = try await CrashInjector(site.scratch).variables(before: effect)
             let result = try await EvenkeelProcess(folder: site.scratch.folder, variables: variables).run(

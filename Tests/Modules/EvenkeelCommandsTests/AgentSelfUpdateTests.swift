@@ -2,7 +2,7 @@ import Foundation
 import Subprocess
 import Testing
 
-/// An order that replaces the agent's own program.
+/// Tests orders that replace the agent's own executable.
 struct AgentSelfUpdateTests {
     private func starts(_ site: SSHClusterFixture) -> [String] { site.scratch.lines("next.log") }
 

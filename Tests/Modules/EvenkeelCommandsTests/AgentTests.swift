@@ -3,7 +3,7 @@ import Foundation
 import Simulation
 import Testing
 
-/// `evenkeel agent`: a campaign at a site that nobody enters.
+/// Tests `evenkeel agent`, which executes signed orders at a remote site without user access.
 struct AgentTests {
     @Test func `a signed order is executed once, and every invalid order is refused with its reason`() async throws {
         try await SSHClusterFixture.takingOrders { site in
@@ -13,7 +13,7 @@ struct AgentTests {
             try await site.pollOnce().says("1 of 2 people")
             try await site.run("order show orders/1.order").prints(SSHClusterFixture.countingScript, "worker-3")
 
-            // A key that was revoked signs nothing any more.
+            // A signature of a revoked key no longer counts.
             try await site.order("orders/2.order")
             try site.scratch.replace("lee ", with: #"lee valid-before="20200101","#, in: "signers")
             try await site.pollOnce().says("1 of 2 people")
@@ -26,11 +26,11 @@ struct AgentTests {
             try site.scratch.replace("worker-1", with: "worker-2", in: "orders/2a.order")
             try await site.finish(SSHClusterFixture.pollOnce).says("2a.order: refused", "signed by kim, lee")
 
-            // The same order again, under another name.
+            // The same order under another file name must not run again.
             try site.scratch.copy("orders/2.order", to: "orders/3.order")
             try await site.order("orders/4.order", for: "--cluster-id another --serial 9")
             try await site.finish(SSHClusterFixture.pollOnce).says("is for another cluster")
-            // So short a night says nothing of an objective.
+            // The run is too short to say whether an objective was kept.
             try await site.overview().prints("finished, 4 of 4 nodes").omits("kept")
         }
     }
@@ -55,7 +55,7 @@ struct AgentTests {
             try await site.shell("git -C reports pull --quiet")
             #expect(site.scratch.has("\(SSHClusterFixture.reports)/00000002.json"))
 
-            // Another commit, or the branch as it was before the order: ways to hide that there ever was one.
+            // Rewrite the branch in two ways that could hide the order: amend the commit, or reset to before it.
             for rewrite in ["commit --quiet --amend -m other", "reset --quiet --hard HEAD~1"] {
                 try await site.shell("cd work && git \(rewrite) && git push --quiet --force ../box.git orders")
                 try await site.pollOnce(exits: 1).says("git fetch")
@@ -95,7 +95,7 @@ struct AgentTests {
             for _ in 1...2 { try await site.finish(SSHClusterFixture.pollOnce) }
             try await site.overview().prints("it maintains itself by order 1")
 
-            // The next window.
+            // Clear the record to simulate the next window.
             try site.scratch.write("{}", to: "state/maintenance/record.json")
             let signers = try site.scratch.text("signers")
             try site.scratch.replace(/lee.*/, with: "", in: "signers")
@@ -106,7 +106,7 @@ struct AgentTests {
         }
     }
 
-    /// With serial 1, two people have made their orders at once.
+    /// Serial 1 simulates two users who created their orders at the same time.
     @Test(arguments: [7, 1])
     func `a pause order stops an active run`(serial: Int) async throws {
         try await SSHClusterFixture.takingOrders(

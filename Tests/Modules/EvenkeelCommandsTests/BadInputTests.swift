@@ -7,10 +7,10 @@ import Testing
 
 @testable import EvenkeelCommands
 
-/// What cannot work: one line on standard error that says what, where and what to do, nothing on standard output, the
-/// documented exit code, and nothing changed.
+/// Checks that bad input gives the documented exit code and changes nothing. The only output is one line on standard
+/// error with the problem, its location and the fix.
 struct BadInputTests {
-    /// Command lines, each with all that its refusal must say.
+    /// Command lines, each with the texts that its error message must contain.
     private typealias ExpectedErrorTable = KeyValuePairs<String, [String]>
 
     struct BadInputCase: Sendable, CustomTestStringConvertible {
@@ -38,7 +38,7 @@ struct BadInputTests {
         steps: [{name: install, run: "true"}]
         """
 
-    /// What a case finds in its folder, beside the small shop.
+    /// The files in each test folder, in addition to the sample cluster.
     private static let files: [String: String] = [
         "blank.json": "", "table.json": "NAME STATUS\n", "bare-list.json": #"{"kind": "List", "items": []}"#,
         "cut.json": #"{"kind": "List", "items": [{"kind": "Node", "metadata": {"#,
@@ -178,7 +178,7 @@ struct BadInputTests {
             let before = try scratch.contents()
             let result = try await scratch.run(entry.line, exits: entry.status).complains().prints(exactly: "")
             for clue in entry.clues { result.says(clue) }
-            // Names of Swift's types are for developers.
+            // The message must not contain Swift type names.
             result.omits("Error(", "Error Domain", "IOError", "NSError", "Optional(")
             #expect(try scratch.contents() == before)
         }
@@ -223,7 +223,8 @@ struct BadInputTests {
         #expect(refusal?.description.contains("--pace eager") == true)
     }
 
-    /// The settings, the options, and what the refusal says; nil where there is none.
+    /// Each case has the settings, the options and the expected error text. The text is nil if the options are
+    /// accepted.
     private static let effects: [(String, String, String?)] = [
         ("swarm: {via: [m1]}", "--rebalance", "is for Kubernetes, and this cluster is a Docker Swarm"),
         ("swarm: {via: [m1]}", "--steering", "is a Docker Swarm"), ("swarm: {via: [m1]}", "--jobs never", nil),

@@ -2,7 +2,7 @@ import Simulation
 import Testing
 
 extension EndToEndTests {
-    /// A step ends well, and leaves a node that is Ready but cannot start pods.
+    /// Tests a step that succeeds but leaves a node that is Ready and cannot start pods.
     struct BrokenNodeTests {
         private func breakFirstNode(
             of site: SSHClusterFixture

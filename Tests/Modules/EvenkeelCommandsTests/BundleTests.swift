@@ -2,9 +2,10 @@ import Foundation
 import Testing
 
 extension EndToEndTests {
-    /// An order that comes with packages and images, at a site that cannot fetch any.
+    /// Tests an order that is bundled with its packages, for a site that cannot download any.
     struct BundleTests {
-        /// A playbook with one file for each node, and one whose path is an input. Its order is in `1.bundle`.
+        /// Runs `body` with a playbook that uploads one file per node and one file named by an input. The order is in
+        /// `1.bundle`.
         private static func with(_ body: (SSHClusterFixture) async throws -> Void) async throws {
             try await SSHClusterFixture.with { site in
                 let playbook = """

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 extension EndToEndTests {
-    /// What webhooks, operators, autoscalers and colleagues do while the built program is at work on a cluster.
+    /// Tests the built program while webhooks, operators, autoscalers and other users change the cluster.
     struct ConcurrentChangesRunTests {
         private let run = "run plan.json --verbose"
 
@@ -31,7 +31,7 @@ extension EndToEndTests {
                 func budget(_ spec: FakeAPIJSONValue) async {
                     await site.send("PATCH", SSHClusterFixture.databaseBudget, ["spec": spec])
                 }
-                // The budget keeps every pod, as CloudNativePG's for a primary does.
+                // The PDB allows no eviction, like the PDB that CloudNativePG creates for a primary.
                 await budget(["selector": ["matchLabels": FakeAPIJSONValue(primary)], "maxUnavailable": 0])
                 await site.server.withCluster { _ = $0.advanceUntilIdle() }
                 try await site.plan()
@@ -96,7 +96,7 @@ extension EndToEndTests {
 
         // MARK: Colleagues
 
-        /// Without one or two nodes there is room for two replicas that stand apart, and not for three.
+        /// Scales the workloads to two replicas, so that their anti-affinity can be met with up to two nodes missing.
         private func withSpareCapacity(_ body: (SSHClusterFixture) async throws -> Void) async throws {
             try await SSHClusterFixture.with { site in
                 for workload in ["shop/deployments/web", "shop/deployments/cart", "data/statefulsets/postgres"] {

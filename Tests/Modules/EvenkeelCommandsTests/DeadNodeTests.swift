@@ -5,15 +5,16 @@ import Subprocess
 import Testing
 
 extension EndToEndTests {
-    /// A node whose machine is dead, drained by `evenkeel drain --powered-off` and `--off-check`.
+    /// Tests `evenkeel drain --powered-off` and `--off-check` on a node whose machine is dead.
     struct DeadNodeTests {
         private static let taint = "node.kubernetes.io/out-of-service"
         private let drain = "drain worker-1 --powered-off worker-1"
 
-        /// A practice site whose `worker-1` has been cut off for long; `body` gets the pods on it.
+        /// Runs `body` with a fake cluster in which `worker-1` has long been unreachable, and with the names of its
+        /// pods.
         private func withDeadNode(_ body: (APIOnlyFixture, [String]) async throws -> Void) async throws {
             var cluster = SSHClusterFixture.cluster(now: SSHClusterFixture.now + .seconds(-400))
-            // Each kubelet has reported once.
+            // Advance until each kubelet has reported once.
             cluster.advance(to: cluster.now + .seconds(330))
             try await APIOnlyFixture.with(cluster: cluster.withUnreachableNode("worker-1")) { site in
                 let pods = await site.pods(on: "worker-1")
@@ -75,10 +76,10 @@ extension EndToEndTests {
             }
         }
 
-        /// No way leads to the address of everybody.
+        /// The broadcast address, to which no connection is possible.
         private static let unreachableAddress = "255.255.255.255"
 
-        /// Writes settings by which the machine of `worker-1` is at this host.
+        /// Writes settings that set the SSH host of `worker-1`.
         private func setSSHHost(at host: String, _ site: APIOnlyFixture) async throws {
             try await site.shell("touch known_hosts; test -e id || ssh-keygen -q -t ed25519 -N '' -f id")
             let login = "ssh: {knownHosts: known_hosts, identity: id, user: ops, port: 9}\n"
@@ -90,7 +91,7 @@ extension EndToEndTests {
         {
             try await withDeadNode { site, _ in
                 let drain = #"drain worker-1 --off-check 'test "$NODE" = worker-1'"#
-                // Nothing listens on port 9 of 127.0.78.1, and a refusal comes from a machine that runs.
+                // Nothing listens on port 9 of 127.0.78.1. A refused connection shows that the machine is running.
                 for host in ["127.0.78.1", "no-such-host.invalid"] {
                     try await setSSHHost(at: host, site)
                     try await site.run(drain, exits: 1).says("is not proven off")
@@ -135,7 +136,7 @@ extension EndToEndTests {
             }
         }
 
-        /// As a drain leaves `worker-1` that is killed before the machine comes back.
+        /// Leaves `worker-1` cordoned and tainted, as a killed drain does.
         private func leaveMarked(_ site: APIOnlyFixture, by owner: FakeAPIJSONValue? = nil) async throws {
             try await site.run("cordon worker-1")
             let person = try #require(await site.annotations(of: "worker-1")["evenkeel.io/cordoned-by"])

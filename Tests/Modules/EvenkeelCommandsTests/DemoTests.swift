@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The first thing that people try.
+/// Tests `evenkeel demo`, the first command that new users try.
 struct DemoTests {
     @Test(.thorough) func `the demo succeeds and leaves only the requested record folder`() async throws {
         try await ScratchFolder.with { scratch in

@@ -5,9 +5,10 @@ import TestSupport
 import Testing
 
 extension EndToEndTests {
-    /// Real disks that fill up or fail, under the real program.
+    /// Runs the real program on real disks that fill up or fail.
     struct DiskTests {
-        /// Mounting takes more than being root: a container may lack `CAP_SYS_ADMIN`, bit 21 of the effective ones.
+        /// True if this process can mount file systems. Root in a container may lack `CAP_SYS_ADMIN`, bit 21 of the
+        /// effective capabilities.
         static let canMount: Bool = {
             let status = (try? String(contentsOfFile: "/proc/self/status", encoding: .utf8)) ?? ""
             let line = status.split(separator: "\n").first { $0.hasPrefix("CapEff:") }
@@ -16,9 +17,9 @@ extension EndToEndTests {
         }()
 
         enum DiskFault: CaseIterable, Sendable {
-            /// Somebody else's file takes all the room there is.
+            /// Another file uses all free space.
             case full
-            /// The file system finds an error of its disk, and turns itself read-only.
+            /// The file system detects a disk error and becomes read-only.
             case readOnly
         }
 
@@ -37,7 +38,8 @@ extension EndToEndTests {
                     }
                     let last = try #require(failed.errorLines.last)
                     switch fault {
-                    // The reserve beside the journal takes what is still to be said: the run ends or halts, as others do.
+                    // The space reserved for the journal holds the remaining events, so the run finishes or halts
+                    // normally.
                     case .full: #expect([.exited(0), .exited(4)].contains(failed.status), "\(failed.errors)")
                     case .readOnly:
                         failed.ends(.exited(1))
@@ -50,7 +52,7 @@ extension EndToEndTests {
                         #expect(last.contains(node), "\(node) is cordoned, and nobody says so: \(last)")
                     }
                     try await disk.recover()
-                    // What was said to have happened is there, to the last line.
+                    // Every event that was printed before the fault must be in the journal.
                     let run = try #require(try await site.status().at("run").string)
                     let history = try await site.run("history show \(run)")
                     for line in shown { history.prints(line.split(separator: " ").suffix(2).joined(separator: " ")) }
@@ -75,7 +77,7 @@ extension EndToEndTests {
     }
 }
 
-/// A small file system of its own, on a loop device.
+/// A small ext4 file system on a loop device.
 private struct LoopbackDisk {
     private let scratch: ScratchFolder
     private let folder: String
@@ -100,16 +102,16 @@ private struct LoopbackDisk {
     func inject(_ fault: EndToEndTests.DiskTests.DiskFault) async throws {
         switch fault {
         case .full: try await shell("dd if=/dev/zero of=\"$0/others\" bs=4k status=none 2>/dev/null || true")
-        // What an unreadable block does: the kernel takes it for one.
+        // Trigger a file system error, which the kernel treats like an unreadable block.
         case .readOnly:
             try await shell("echo 1 >\"/sys/fs/ext4/$(basename \"$(findmnt -no SOURCE \"$0\")\")/trigger_fs_error\"")
         }
     }
 
-    /// Room is made, or the disk repaired.
+    /// Frees the space or repairs the disk.
     ///
-    /// What is mounted afterwards is a copy: the servers of other tests, each with a view of its own of what is mounted,
-    /// may keep the old one in use, and a disk in use stays as broken as it is.
+    /// Mounts a copy of the image. Servers of other tests may keep the old one in use in their own mount namespaces,
+    /// and then it stays broken.
     func recover() async throws {
         try await shell("rm -f \"$0/others\" 2>/dev/null; sync -f \"$0\"; umount \"$0\"")
         try await shell("cp disk.img copy.img && mv copy.img disk.img")
@@ -117,7 +119,7 @@ private struct LoopbackDisk {
         try await mount()
     }
 
-    /// Runs a line of shell in the scratch folder; `$0` is where the disk is mounted.
+    /// Runs a shell command in the test folder. `$0` is the mount point.
     private func shell(_ script: String) async throws {
         let tool = EvenkeelProcess(
             folder: scratch.folder,

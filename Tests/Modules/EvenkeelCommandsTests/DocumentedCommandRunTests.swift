@@ -4,11 +4,11 @@ import Subprocess
 import TestSupport
 import Testing
 
-/// Every command line of the pages, run by the built program as it stands there, one after another.
+/// Runs every command line of the documentation with the built program, in page order.
 ///
-/// `DocumentedCommandTests` looks at how each line is written, this at whether it does what a reader expects.
+/// `DocumentedCommandTests` checks only the syntax of each line. This suite checks that the line succeeds.
 @Suite(.serialized, .thorough) struct DocumentedCommandRunTests {
-    /// How a reader comes by a file that a line reads, where no line before has written it.
+    /// For each file that a documented command reads, the shell command that creates it if it is missing.
     private static let files: KeyValuePairs = [
         "evenkeel.yaml": "evenkeel init",
         "customer-a.yaml": "sed 's/^cluster:.*/cluster: customer-a/' evenkeel.yaml > customer-a.yaml",
@@ -29,7 +29,7 @@ import Testing
         "demo": "evenkeel run plan.json --state-dir demo",
     ]
 
-    /// The site takes orders.
+    /// A script that configures the site to accept signed orders.
     private static let signing = """
         test -e signers || {
           printf 'kim namespaces="order@evenkeel" %s\n' "$(cut -d' ' -f1,2 .ssh/id_ed25519.pub)" > signers
@@ -38,7 +38,7 @@ import Testing
         }
         """
 
-    /// Begins a run beside the reader, and waits until it is at work.
+    /// A script that starts a run in the background and waits until it is running.
     private static let begin = """
         rm -f plan.json; evenkeel plan maintenance --playbook playbooks/kernel-reboot.yaml --save plan.json >/dev/null
         evenkeel run plan.json >run.log 2>&1 & run=$!
@@ -53,7 +53,7 @@ import Testing
         api PATCH /apis/coordination.k8s.io/v1/namespaces/kube-system/leases/evenkeel '{"spec": {"leaseDurationSeconds": 30,
           "holderIdentity": "run-20261125101500-a1b2c3", "renewTime": "2099-01-01T00:00:00.000000Z"}}'
         """#
-    /// The machine is off: its kubelet says nothing, and no way leads to its address.
+    /// A script that simulates a powered-off machine: its node is not Ready, and its address is unreachable.
     private static let dead = #"""
         api PATCH /api/v1/nodes/worker-7/status '{"status": {"conditions": [{"type": "Ready", "status": "Unknown"}],
           "addresses": [{"type": "InternalIP", "address": "255.255.255.255"}]}}'
@@ -74,9 +74,9 @@ import Testing
         evenkeel run plan.json
         """
 
-    /// What has happened at the site when a reader types a line that begins so.
+    /// The setup script that runs before each command with this prefix.
     private static let setupScripts: KeyValuePairs = [
-        // A plan that a page shows first has needed the file.
+        // Remove the settings file, which an earlier command on the page may have needed.
         "evenkeel init": "rm -f evenkeel.yaml",
         "evenkeel pause": begin,
         "evenkeel resume --from-cluster": """
@@ -104,39 +104,39 @@ import Testing
         """,
     ]
 
-    /// What a test cannot have as the page has it.
+    /// Text replacements for the parts of a command that a test cannot run as written.
     private static let replacements: KeyValuePairs = [
         "/etc/evenkeel/": "",
         // Other tests use these folders of this machine.
         " /run/evenkeel-locks /var/tmp/evenkeel /var/lib/evenkeel": "",
         "until 2026-12-24": "until 2099-12-24",
         "--canary 1:10m": "--canary 1:1s",
-        // All nights take minutes where the program is not optimised.
+        // The default number of simulated runs takes minutes in a debug build.
         "evenkeel rehearse plan.json": "evenkeel rehearse plan.json --quick --runs 20",
         "history show NODE": "history show worker-3",
-        // It comes only once an order has asked for it.
+        // The agent writes this snapshot only after an order requests it.
         "reports/customer-a/00000002-snapshot.json.gz": "site.json.gz",
-        // Names of a swarm's hosts.
+        // The page uses the host names of a Swarm.
         "replace m3 --with w2": "replace worker-7 --with worker-21",
-        // There is no terminal to ask at.
+        // The test has no terminal for the prompt.
         " --ask-sudo-password": "",
     ]
 
-    /// A Prometheus that has one good value.
+    /// A Prometheus response with one healthy sample.
     private static let series = """
         {"status": "success", "data": {"resultType": "matrix", "result": [{"metric": {}, "values": [[1790812800, "1"]]}]}}
         """
 
-    /// Commands that go on until somebody ends them.
+    /// Commands that run until they are interrupted.
     private static let endless = ["evenkeel watch", "evenkeel board", "evenkeel agent --config", "evenkeel maintain"]
 
-    /// Lines that begin at a site of their own, as what the page had them do before stands in their way.
+    /// Commands that need a new cluster, because earlier commands on the page would make them fail.
     private static let needNewCluster = [
         "evenkeel run --", "evenkeel drain worker-7 --off-check", "evenkeel run plan.json --powered-off",
         "evenkeel copy-node-metadata worker-7 ",
     ]
 
-    /// The page's lines, apart where one undoes what the next one needs.
+    /// Splits the commands of a page into groups that each run on a new cluster.
     private static func parts(of page: MarkdownPage) -> [[CommandLineText]] {
         let code = page.lines.filter { $0.kind == .code }.map { (place: "\(page.path):\($0.number)", text: $0.text) }
         return CommandLineText.all(in: code).reduce(into: [[]]) { parts, line in
@@ -176,7 +176,7 @@ import Testing
         if text.hasPrefix("evenkeel run --") { await site.serve(new, as: old) }
     }
 
-    /// Whether the line reads the file, and does not write it.
+    /// True if the command reads this file, false if it writes it or does not use it.
     private static func reads(_ text: String, _ name: String) -> Bool {
         let words = text.split(separator: " ").map(String.init)
         guard let place = words.firstIndex(where: { $0 == name || $0.hasPrefix("\(name)/") }) else { return false }

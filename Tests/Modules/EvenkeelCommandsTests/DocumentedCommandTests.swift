@@ -5,20 +5,20 @@ import Testing
 
 @testable import EvenkeelCommands
 
-/// What the pages, the playbooks and `--help` tell people to type.
+/// Checks the command lines in the documentation, the playbooks and `--help`.
 struct DocumentedCommandTests {
     @Test func `the parser accepts the command lines in the documentation and the playbooks`() throws {
         let lines = try Self.linesOfPages() + Self.linesOfPlaybooks()
         #expect(lines.count > 80)
-        // A debug build takes up to two seconds to parse a line, so after each change one line of each command is parsed, the
-        // one with the most options, and all of them in `make conformance`.
+        // A debug build needs up to two seconds per line. So by default, parse only the line with the most options for
+        // each command. `make conformance` parses all lines.
         var taken: Set<String> = []
         for line in lines.sorted(by: { $0.options.count > $1.options.count }) {
             guard taken.insert(TestThoroughness.isEnabled ? line.text : line.command).inserted else { continue }
             do {
                 _ = try Evenkeel.parseAsRoot(Array(line.words.dropFirst()))
             } catch  where Evenkeel.exitCode(for: error).isSuccess {
-                // Asks for help.
+                // The line requests help, which is not an error.
             } catch {
                 Issue.record("\(line): \(Evenkeel.message(for: error))")
             }
@@ -38,7 +38,7 @@ struct DocumentedCommandTests {
         )
         for line in lines {
             let own = "help-" + line.command.replacing(" ", with: "-")
-            // `evenkeel plan … --max-out 3` is true of each of its subcommands.
+            // Also search the help of subcommands, for lines such as `evenkeel plan … --max-out 3`.
             let texts = helps.filter { $0.key == own + ".txt" || $0.key.hasPrefix(own + "-") }.values
             // Every command accepts the log options, and only the root lists them.
             for option in line.options where LogOptions.split([option]).log.isEmpty {
@@ -73,7 +73,7 @@ struct DocumentedCommandTests {
         }
     }
 
-    /// What stands in backticks within a text, often without what a whole line needs.
+    /// Returns the commands in inline code. They often lack required arguments.
     private static func mentions() throws -> [CommandLineText] {
         try MarkdownPage.all().flatMap { page in
             page.lines.filter { $0.kind != .code }.flatMap { line in

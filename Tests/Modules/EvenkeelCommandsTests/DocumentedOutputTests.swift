@@ -4,15 +4,16 @@ import Subprocess
 import TestSupport
 import Testing
 
-/// What the pages show of the program is what it prints on the cluster of `evenkeel demo`.
+/// Checks that the sample output in the documentation matches what the program prints for the demo cluster.
 struct DocumentedOutputTests {
-    /// With `EVENKEEL_RECORD=1` the pages get what it prints now, and the test fails so that nobody forgets it.
+    /// With `EVENKEEL_RECORD=1`, the test updates the pages with the current output. It then fails, as a reminder to
+    /// review them.
     private static let isRecording = ProcessInfo.processInfo.environment["EVENKEEL_RECORD"] == "1"
 
     @Test func `every sample output in the documentation is what the program prints`() async throws {
         try await APIOnlyFixture.with(cluster: .demo(seed: 1, startingAt: SSHClusterFixture.now)) { site in
             let tool = try Self.reader(at: site)
-            // Some pages show the same screen.
+            // Cache the output by command, because several pages show the same screen.
             var printed: [String: [String]] = [:]
             for page in try MarkdownPage.all() {
                 for screen in page.screens where printed[screen.command] == nil {
@@ -28,7 +29,7 @@ struct DocumentedOutputTests {
 
     private static func compare(_ page: MarkdownPage, with printed: [String: [String]]) throws {
         var lines = page.lines.map(\.text)
-        // From the last one on, so that the places of those before stay.
+        // Replace from the last screen backwards, so that earlier line numbers stay valid.
         for screen in page.screens.reversed() {
             let now = printed[screen.command] ?? []
             if now.map(undated) == lines[screen.range].map(undated) { continue }
@@ -41,10 +42,10 @@ struct DocumentedOutputTests {
         Issue.record("recorded \(page.path)")
     }
 
-    /// The next Saturday is another one each week.
+    /// Masks dates, such as that of the next Saturday, which changes every week.
     private static func undated(_ line: String) -> String { line.replacing(/\d{4}-\d\d-\d\d/) { _ in "DATE" } }
 
-    /// Somebody who works in a folder with the playbooks, and has `evenkeel` on the path.
+    /// Returns a shell like a reader's: the folder has the playbooks, and `evenkeel` is on the path.
     private static func reader(at site: APIOnlyFixture) throws -> EvenkeelProcess {
         let scratch = site.scratch
         try FileManager.default.createDirectory(atPath: scratch.path("bin"), withIntermediateDirectories: true)
@@ -59,7 +60,7 @@ struct DocumentedOutputTests {
         return EvenkeelProcess(folder: scratch.folder, variables: variables)
     }
 
-    /// So that no screen is written by hand. `architecture.md` has a drawing.
+    /// Prevents sample output that is written by hand. `architecture.md` is excluded because it has a diagram.
     @Test func `all other code blocks in the documentation are commands or files`() throws {
         let programs = [
             "aws", "chmod", "evenkeel", "export", "git", "kubectl", "ls", "make", "sha256sum", "ssh", "sudo",

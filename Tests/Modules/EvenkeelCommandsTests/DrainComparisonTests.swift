@@ -7,13 +7,14 @@ private let kubectlPath = (ProcessInfo.processInfo.environment["PATH"] ?? "").sp
     .map { "\($0)/kubectl" }.first { FileManager.default.isExecutableFile(atPath: $0) }
 
 extension EndToEndTests {
-    /// A node with 100 pods under 20 budgets, drained by `evenkeel drain` and by `kubectl drain`; with `make soak` only,
-    /// where kubectl is installed.
+    /// Compares `evenkeel drain` with `kubectl drain` on a node with 100 pods and 20 PDBs. Runs only in `make soak`,
+    /// and needs kubectl.
     @Suite(.enabled(if: SoakTestSettings.runs > 0 && kubectlPath != nil, "set EVENKEEL_SOAK, and install kubectl"))
     struct DrainComparisonTests {
         private static let node = "full"
 
-        /// Five pods of each of 20 apps, all on one node, and a budget that lets one of each go at a time.
+        /// Returns a cluster with 20 apps of five pods each, all on one node. Each app has a PDB with `maxUnavailable:
+        /// 1`.
         private static func cluster() -> FakeKubernetes {
             var options = FakeKubernetesOptions()
             options.startDelay = .milliseconds(200) ... .milliseconds(600)

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 extension EndToEndTests {
-    /// `evenkeel drain`, `cordon`, `uncordon` and `lock` as processes against the practice API.
+    /// Runs `evenkeel drain`, `cordon`, `uncordon` and `lock` as processes against the fake API server.
     struct DrainTests {
         @Test
         func
@@ -70,7 +70,7 @@ extension EndToEndTests {
             }
         }
 
-        /// Somebody's finalizer holds a pod of `worker-1`, which `body` gets.
+        /// Adds a finalizer to a pod on `worker-1`, and calls `body` with the pod's name.
         private func withHeldPod(_ body: (APIOnlyFixture, String) async throws -> Void) async throws {
             try await APIOnlyFixture.with { site in
                 let pod = try #require(await site.pods(on: "worker-1").first { $0.hasPrefix("cart") })

@@ -9,7 +9,7 @@ import Testing
 @testable import FakeECS
 
 extension EndToEndTests {
-    /// The built program against a practice ECS behind HTTP, and machines behind a real sshd.
+    /// Runs the built program against a fake ECS over HTTP, with a real sshd for the machines.
     @Suite(.thorough) struct ECSEndToEndTests {
         private static let hosts = (1...3).map { number in
             FakeECS.FakeInstance(name: "i-\(number)", attributes: ["evenkeel.address": "127.0.79.\(number)"])
@@ -18,7 +18,7 @@ extension EndToEndTests {
             FakeECS.Service(name: "web", desired: 4), FakeECS.Service(name: "tool", desired: 1),
             FakeECS.Service(name: "agent", desired: 3, isDaemon: true),
         ]
-        /// A task starts in less than half a second.
+        /// The fake ECS runs this many times faster than real time, so a task starts in less than half a second.
         private static let speed: Int64 = 20
 
         private func site(_ body: (ScratchFolder, FakeECS) async throws -> Void) async throws {

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 extension EndToEndTests {
-    /// Requests to AWS ECS, as moto's server takes them: its models are those of the real service.
+    /// Tests the ECS requests against a moto server, which uses the API models of the real AWS service.
     @Suite(.enabled(if: ProcessInfo.processInfo.environment["EVENKEEL_PROGRAMS"] != nil)) struct ECSMotoServerTests {
         @Test func `instances are listed, drained and uncordoned`() async throws {
             let parts = Project.file("Tests/Lab/parts")

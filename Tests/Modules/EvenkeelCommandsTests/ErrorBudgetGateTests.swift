@@ -9,11 +9,12 @@ import Testing
 @testable import EvenkeelCommands
 @testable import Monitoring
 
-/// A gate on an error budget goes by what is written down.
+/// Tests the error budget gate, which uses the recorded availability.
 struct ErrorBudgetGateTests {
     private static let now = Instant(milliseconds: 1_795_413_600_000)
 
-    /// A run that began half an hour ago and saw shop/web without a pod for so long.
+    /// Records a run that began 30 minutes ago and saw `shop/web` down for `seconds`. Returns why the gate is closed,
+    /// or nil.
     private static func obstacle(
         down seconds: Int,
         below limit: Double = GateSettings.defaultMaxBurnRate,
@@ -32,7 +33,7 @@ struct ErrorBudgetGateTests {
     }
 
     @Test func `an error budget that burns too fast closes the gate, and the reason has the numbers`() async throws {
-        // 99.95 % allows 1.8 s in an hour: 50 s are 27.78 times as much.
+        // 99.95% allows 1.8 s of downtime per hour. 50 s is 27.78 times that.
         #expect(
             try await Self.obstacle(down: 50)
                 == "the error budget of shop/web burns 27.78 times as fast as it may, and must stay below 14.4: 50 s down "

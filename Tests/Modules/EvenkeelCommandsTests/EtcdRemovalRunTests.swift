@@ -2,12 +2,12 @@ import Simulation
 import Testing
 
 extension EndToEndTests {
-    /// `evenkeel drain --delete-node` beside three real members of etcd.
+    /// Tests `evenkeel drain --delete-node` with three real etcd members.
     struct EtcdMemberTests {
         private let drain = "drain cp-3 --powered-off cp-3 --delete-node"
         private let removal = "removed through cp-1; 2 are left"
 
-        /// The cluster has not heard of `cp-3` for long.
+        /// Runs `body` with three etcd members, and a cluster in which `cp-3` has long been unreachable.
         private func withMembers(_ body: (APIOnlyFixture, LocalEtcdCluster) async throws -> Void) async throws {
             var cluster = SSHClusterFixture.cluster()
             for (index, address) in LocalEtcdCluster.addresses.enumerated() {
@@ -49,7 +49,7 @@ extension EndToEndTests {
         @Test func `without a quorum the member and its node stay, unless member removal is disabled`() async throws {
             try await withMembers { site, etcd in
                 try await etcd.kill(3)
-                // The second machine is out of reach, so nobody knows how its member is.
+                // Make the second machine unreachable, so that the health of its member is unknown.
                 try site.configure("nodes: [{match: {name: cp-2}, ssh: {host: 127.0.79.9}}]")
                 try await site.run(drain, exits: 1)
                     .says("2 must be healthy, and 1 was", "127.0.79.9", "--no-remove-etcd-member")

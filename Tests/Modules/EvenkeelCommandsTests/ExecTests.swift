@@ -5,11 +5,11 @@ import TestSupport
 import Testing
 
 extension EndToEndTests {
-    /// `evenkeel exec` and `evenkeel facts` as processes against a real sshd, without a cluster.
+    /// Runs `evenkeel exec` and `evenkeel facts` as processes against a real sshd, without a cluster.
     struct ExecTests {
         private static let addresses = (1...3).map { "127.0.79.\($0)" }
 
-        /// A folder with a server for three machines, its keys and a hosts file.
+        /// A test folder with SSH keys, a hosts file, and an sshd that serves three machines.
         private struct SSHHostsFixture: CommandWorkspace {
             let scratch: ScratchFolder
             let port: Int
@@ -30,7 +30,7 @@ extension EndToEndTests {
             }
         }
 
-        /// These lines from each machine, behind its address.
+        /// Returns the expected output: these lines for each machine, prefixed with its address.
         private func everywhere(_ lines: String...) -> String {
             Self.addresses.flatMap { address in lines.map { "\(address): \($0)\n" } }.joined()
         }
@@ -87,7 +87,7 @@ extension EndToEndTests {
             try await withHosts { machines in
                 try await machines.run("\(machines.exec) --timeout 1s -- 'tail -f /dev/null'", exits: 1)
                     .says("evenkeel: 3 of 3 failed")
-                // Only the first machine ends.
+                // The script exits only on the first machine, and blocks on the others.
                 let script =
                     "echo out; echo err >&2; mkdir \(machines.scratch.path("first")) && exit; exec tail -f /dev/null"
                 let words = "\(machines.exec) --parallel 1 -- '\(script)'".unwrapped
@@ -108,7 +108,7 @@ extension EndToEndTests {
                 try await machines.run(accepting)
                 #expect(machines.scratch.lines("known_hosts").count == 3)
                 try await machines.run(strict)
-                // Another key under the same names, as after a new installation, or with somebody in between.
+                // Replace the known host keys, as after a reinstallation or in a man-in-the-middle attack.
                 let stranger = try machines.scratch.text("stranger_key.pub").split(separator: " ")[1]
                 try machines.scratch.replace(/AAAA\S+/, with: String(stranger), in: "known_hosts")
                 #expect(try await machines.run(accepting, exits: 1).errors.ranges(of: "SHA256:").count > 1)

@@ -4,14 +4,14 @@ import Testing
 
 @testable import EvenkeelCommands
 
-/// What people do before their first plan: `evenkeel init`, `doctor` and `completion`.
+/// Tests the commands that users run before their first plan: `evenkeel init`, `doctor` and `completion`.
 struct FirstStepsTests {
     @Test func `the settings that init writes are enough to plan and to log in`() async throws {
         try await SSHClusterFixture.with { site in
             try site.scratch.remove("evenkeel.yaml")
             let login = "--user \(NSUserName()) --port \(site.port) --identity client_key --known-hosts known_hosts"
             let written = try await site.run("init --kubeconfig kubeconfig \(login)")
-            // One node of the practice cluster has no machine.
+            // One node of the fake cluster has no machine.
             written.prints("Login works on 4 of 5 nodes.", "  worker-5: ")
             #expect(written.output.hasSuffix("Next:  evenkeel doctor --ssh\n"))
             try await site.run("plan maintenance --selector role!=bystander")
@@ -39,7 +39,7 @@ struct FirstStepsTests {
     @Test func `the doctor names what has to change before the next releases of Kubernetes`() async throws {
         try await SSHClusterFixture.with { site in
             try await site.run("doctor", exits: nil).prints("ready for 1.37; 1 thing has to change before 1.38")
-            // One of the site's nodes does not answer over SSH.
+            // One node is unreachable over SSH.
             try await site.run("doctor --ssh", exits: nil).prints("not fully checked for 1.37", "worker-5 over SSH")
                 .prints("worker-1 runs containerd://1.7.24: from 1.38 on", "(and 4 others like it) [next-release]")
         }

@@ -11,7 +11,7 @@ import Testing
 @testable import Monitoring
 
 extension EndToEndTests {
-    /// Gates and webhooks against a server that lives.
+    /// Tests gates and webhooks against a running HTTP server.
     struct GateServerTests {
         private typealias Kind = GateSettings.Kind
 
@@ -52,7 +52,7 @@ extension EndToEndTests {
             var body: String
             var below: Double?
             var above: Double?
-            /// What the obstacle says; nil where the gate is open.
+            /// The text that the reason of the closed gate must contain. Nil if the gate is open.
             var clue: String?
         }
 
@@ -80,14 +80,14 @@ extension EndToEndTests {
                 if let clue = answer.clue { #expect(obstacle?.contains(clue) == true, "\(obstacle ?? "")") }
                 let line = server.requests.first?.path ?? ""
                 #expect(line.hasPrefix("/api/v1/query?query=sum(rate(http_5xx"), "\(line)")
-                // A plus sign would be read as a space.
+                // A plus sign must be escaped, or the server would read it as a space.
                 #expect(line.contains("%2B"), "\(line)")
             }
         }
 
         private static let halted = RunEvent.halted(reason: "no \"room\"")
 
-        /// Tells a hook of these events, and answers the notes that it leaves for people.
+        /// Sends these events to a hook, and returns the messages that are printed for the user.
         private func notify(
             _ hook: HookSettings,
             _ events: RunEvent...,
@@ -109,7 +109,7 @@ extension EndToEndTests {
             let script: TestWebServer.ResponseScript = { .text("", status: $0.number == 0 ? 500 : 204) }
             try await TestWebServer.serve(script) { server async throws in
                 let hook = HookSettings(triggers: [.halted], target: .webhook("\(server.url)/hook"), retries: 3)
-                // Nobody asked to be told of the second.
+                // The hook is not subscribed to the second event.
                 #expect(try await notify(hook, Self.halted, .finished) == [])
                 #expect(server.requests.count == 2)
                 for request in server.requests {

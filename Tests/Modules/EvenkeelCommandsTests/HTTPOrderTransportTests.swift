@@ -3,13 +3,13 @@ import NIOHTTP1
 import TestSupport
 import Testing
 
-/// Orders from a plain web server, and what such a server can do to an agent.
+/// Tests fetching orders from a plain web server, and how the agent handles a misbehaving server.
 struct HTTPOrderTransportTests {
     private static let reports = "web/out/customer-a"
 
-    /// A site beside a server that shows the folder `web` and takes files into it, as any web server can.
+    /// Runs `body` with a web server that serves the folder `web` and accepts uploads into it.
     ///
-    /// - Parameter refused: part of the names of files that are too large for it.
+    /// - Parameter refused: uploads whose path contains this text fail with 413.
     private func with(
         refusing refused: String = "too-large",
         _ body: (SSHClusterFixture, TestWebServer) async throws -> Void

@@ -5,7 +5,7 @@ import Testing
 
 @testable import EvenkeelCommands
 
-/// What `--help` says of each command, found by walking the tree: a new command is held to it at once.
+/// Checks the `--help` of every command. Walks the command tree, so new commands are included automatically.
 struct HelpTests {
     struct CommandEntry: Sendable, CustomTestStringConvertible {
         var path: [String]
@@ -84,7 +84,7 @@ struct HelpTests {
             let command = DeprecatedCLINames.modernized(parts[0].split(separator: " ").map(String.init))
             let path = ["evenkeel"] + command
             let entry = try #require(Self.entries.first { $0.path == path }, "\(parts[0]) is gone")
-            // Hidden ones are accepted too.
+            // Hidden options also count.
             let text = Evenkeel.helpMessage(for: entry.command, includeHidden: true, columns: 200)
             for option in parts.dropFirst().joined().split(separator: " ") where option.hasPrefix("-") {
                 let name = DeprecatedCLINames.modernized(command + [String(option).replacing("=", with: "")])[

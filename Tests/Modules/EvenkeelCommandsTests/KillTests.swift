@@ -10,9 +10,9 @@ enum SoakTestSettings {
 }
 
 extension EndToEndTests {
-    /// `kill -9` of the real process at many moments, and what the same plan makes of it afterwards.
+    /// Kills the real process with SIGKILL at many points, and then runs the same plan again.
     struct KillTests {
-        /// The kill comes right after the n-th line of progress that contains a text.
+        /// Each case kills the process right after the `count`-th progress line that contains `text`.
         static let moments: [(text: String, count: Int)] = [
             (" leaves", 3), ("count: done", 1), (": uncordoned", 1), ("checked on the live cluster", 1),
             (": cordoned", 1), (" is gone", 2), ("drained", 1), (": verified", 1), ("wave 1: done", 1), ("drained", 4),
@@ -78,7 +78,8 @@ extension EndToEndTests {
         }
     }
 
-    /// Long runs by hand: `EVENKEEL_SOAK=N` does N, each killed after random lines until one run comes to its end.
+    /// Long tests that are run manually. `EVENKEEL_SOAK=N` does N runs, each killed after random lines until it
+    /// finishes.
     @Suite(.enabled(if: SoakTestSettings.runs > 0, "set EVENKEEL_SOAK to a number of runs")) struct SoakTests {
         @Test(arguments: 0..<max(1, SoakTestSettings.runs))
         func `a run that is killed at random moments does everything once`(seed: Int) async throws {
@@ -88,7 +89,7 @@ extension EndToEndTests {
                 isBystanderCordoned: true
             ) { site in
                 for kills in 1... {
-                    // Past the last line nobody is killed any more; each time the way there is shorter.
+                    // The process is not killed if it finishes before this line. Each restart has fewer lines left.
                     var left = Int(random.next() % 50) + 1
                     let result = try await site.tool.run(["run", "plan.json", "--verbose"]) { _ in
                         left -= 1
@@ -103,7 +104,8 @@ extension EndToEndTests {
         }
     }
 
-    /// What an earlier release has begun, this one brings to its end. `EVENKEEL_EARLIER` names its program.
+    /// Checks that this release finishes a run that an earlier release started. `EVENKEEL_EARLIER` is the path of the
+    /// earlier program.
     @Suite(.enabled(if: earlierProgram != nil)) struct EarlierReleaseTests {
         static let moments = [": cordoned", " leaves", "drained", "count: done", ": verified", ": uncordoned"]
 

@@ -2,7 +2,7 @@ import Simulation
 import Testing
 
 extension EndToEndTests {
-    /// One sshd stands for all machines of a site, and yet each is itself.
+    /// Checks that each fake machine has its own identity, although one sshd serves all of them.
     struct MachineIdentityTests {
         @Test func `a fake machine has its node's IDs, and supports stdin, exit codes and SFTP`() async throws {
             try await SSHClusterFixture.with { site in

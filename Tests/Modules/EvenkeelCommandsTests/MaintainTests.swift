@@ -5,7 +5,7 @@ import Subprocess
 import Testing
 
 extension SSHClusterFixture {
-    /// Gives the settings one entry whose window is always open, and a hook that writes to the file `hooks`.
+    /// Configures one maintenance entry whose window is always open, and a hook that appends to the file `hooks`.
     fileprivate func maintainAlways(_ keys: String = "selector: role!=bystander") throws {
         try configure(
             """

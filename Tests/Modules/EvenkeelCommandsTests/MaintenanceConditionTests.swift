@@ -4,7 +4,7 @@ import Simulation
 import Testing
 
 extension ClusterFixture {
-    /// By node, the maintenance conditions that it has.
+    /// Returns the maintenance conditions of each node, by node name.
     fileprivate func conditions(onlyTrue: Bool = true) async -> [String: [String]] {
         let types = ["MaintenancePlanned", "MaintenanceInProgress", "DrainInProgress", "Drained"]
         return await nodes().reduce(into: [:]) { all, node in
@@ -16,7 +16,7 @@ extension ClusterFixture {
 }
 
 extension EndToEndTests {
-    /// What the cluster itself tells of a run: conditions of nodes, and events on nodes and workloads.
+    /// Tests the node conditions and Kubernetes Events that a run publishes.
     struct MaintenanceConditionTests {
         private static var cluster: FakeKubernetes {
             var cluster = SSHClusterFixture.cluster()
@@ -28,7 +28,7 @@ extension EndToEndTests {
         {
             try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting, cluster: Self.cluster) { site in
                 try await site.whileStepWaits { node in
-                    // The conditions are written beside the run.
+                    // The conditions are written in the background, so wait for them.
                     while await site.conditions()[node] != ["Drained", "MaintenanceInProgress"] {
                         try await Task.sleep(for: .milliseconds(20))
                     }

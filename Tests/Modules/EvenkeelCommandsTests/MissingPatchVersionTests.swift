@@ -5,7 +5,7 @@ import Testing
 
 @testable import EvenkeelCommands
 
-/// A playbook that installs packages needs the patch of every version on the way.
+/// Checks that a playbook that installs packages requires a patch number for every version on the upgrade path.
 struct MissingPatchVersionTests {
     private func plan(to target: String, through versions: [String]) throws -> Plan {
         var plan = HopPlanner(
@@ -18,7 +18,7 @@ struct MissingPatchVersionTests {
         return plan
     }
 
-    /// The wanted version, those of the waves, and what the message ends with.
+    /// Each case has the target version, the versions of the waves, and the end of the expected message.
     static let upgradePaths: [(target: String, versions: [String], end: String)] = [
         (
             "1.36", ["1.34", "1.34", "1.35", "1.36"],

@@ -2,13 +2,13 @@ import Simulation
 import Testing
 
 extension EndToEndTests {
-    /// A machine that takes the place of another one, and what people had given that one.
+    /// Tests replacing a node, including the copy of its user-defined metadata.
     struct NodeReplacementTests {
         private let run = "run plan.json --state-dir state"
 
-        /// Two pods that run on `gpu-1` only, and `spare-1`, which has just joined.
+        /// Runs `body` with two pods that can run only on `gpu-1`, and a new node `spare-1`.
         ///
-        /// - Parameter isDead: whether `gpu-1` has been cut off for long.
+        /// - Parameter isDead: true if `gpu-1` has long been unreachable.
         private func withGPU(isDead: Bool = false, _ body: (APIOnlyFixture) async throws -> Void) async throws {
             let taint: FakeAPIJSONValue = ["key": "dedicated", "value": "gpu", "effect": "NoSchedule"]
             let spec: FakeAPIJSONValue = [
@@ -38,7 +38,7 @@ extension EndToEndTests {
             #expect(node.at("spec.taints").items.count { $0.at("key") == "dedicated" && $0.at("value") == "gpu" } == 1)
         }
 
-        /// `spare-1` has all that `gpu-1` had, and that node is gone.
+        /// Expects that `spare-1` has the metadata and pods of `gpu-1`, and that `gpu-1` is deleted.
         private func expectReplaced(_ site: APIOnlyFixture) async {
             await expectMetadataCopied("spare-1", zone: "b", site)
             #expect(await site.pods(on: "spare-1").count { $0.hasPrefix("model-") } == 2)
@@ -51,7 +51,7 @@ extension EndToEndTests {
 
         @Test func `the new node gets the labels, taints, annotations and pods, and the old one goes`() async throws {
             try await withGPU { site in
-                // No other node is for these pods.
+                // Without a replacement node, these pods fit nowhere.
                 try await site.run("plan replace gpu-1", exits: 3)
                 try await site.run("plan replace gpu-1 --with spare-1")
                     .prints("label pool=gpu, label rack=r-7, taint dedicated=gpu:NoSchedule")

@@ -3,10 +3,10 @@ import TestSupport
 import Testing
 
 extension EndToEndTests {
-    /// `evenkeel exec` and `ssh` with one configuration: they log in at the same servers, one after the other, from the
-    /// same address, as the same user with the same key.
+    /// Checks that `evenkeel exec` and `ssh` connect the same way for the same configuration. Compares the sequence of
+    /// servers, the source address, the user and the key.
     struct OpenSSHParityTests {
-        /// Lines before those that hold for all machines, and how many servers are logged in to.
+        /// The ssh configuration lines that precede the common ones, and the expected number of logins.
         typealias ConnectionCase = (config: String, logins: Int)
 
         private static let first = "Host b1\n HostName 127.0.81.1\n"
@@ -51,7 +51,7 @@ extension EndToEndTests {
                             "ssh -F ssh_config -o BatchMode=yes m echo hello </dev/null"
                         )
                         let expected = try machines.takeLogins()
-                        // A certificate is told in lines of its own.
+                        // sshd logs extra lines for a certificate, so there may be more entries than logins.
                         #expect(other.output == "hello\n" && expected.count >= route.logins, "\(name): \(other.errors)")
                         let result = try await scratch.run("exec --hosts-file hosts -- 'echo hello'", exits: nil)
                         #expect(result.output == "m: hello\n", "\(name): \(result.errors)")
@@ -63,7 +63,7 @@ extension EndToEndTests {
     }
 }
 
-/// Three addresses with one sshd that writes down who comes, and keys for it.
+/// An sshd on three addresses that logs each login, with its test keys.
 private struct LoginRecordingServer {
     let scratch: ScratchFolder
     let server: TestSSHServer
@@ -94,7 +94,7 @@ private struct LoginRecordingServer {
         }
     }
 
-    /// Holds for all machines where nothing else does.
+    /// The ssh configuration with the defaults for all hosts.
     var commonConfig: String {
         """
 
@@ -109,10 +109,10 @@ private struct LoginRecordingServer {
         """
     }
 
-    /// Who has logged in since the last call: from and to which address, as whom, with which key.
+    /// Returns the logins since the last call, each with its source and target address, user and key.
     func takeLogins() throws -> [String] {
         var (logins, route) = ([String](), "")
-        // sshd ends its lines with a carriage return, too, and both are one character.
+        // sshd ends its lines with CRLF, which Swift treats as one character.
         let lines = try scratch.text("log").split(whereSeparator: \.isNewline)
         for line in lines.map({ $0.split(separator: " ") }) {
             if line.starts(with: ["Connection", "from"]), line.count > 6 { route = "\(line[2]) to \(line[6])" }
@@ -120,7 +120,7 @@ private struct LoginRecordingServer {
                 logins.append("\(route) as \(line[3]) by \(line[9...])")
             }
         }
-        // The server appends, so that an empty file goes on.
+        // Truncating is safe, because the server appends to its log.
         try scratch.write("", to: "log")
         return logins
     }

@@ -2,9 +2,10 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `docs/operations.md` and `docs/troubleshooting.md` promise that whatever they tell people to do has been tried.
+/// Checks that every procedure in `docs/operations.md` and `docs/troubleshooting.md` has a test.
 struct OperationsPageTests {
-    /// Tests that have another name than their heading. What takes a night, or a clock that jumps, is tried in virtual time.
+    /// Maps a heading to the start of its test's name, where the two differ. Long procedures and clock jumps are tested
+    /// in virtual time.
     private static let virtual = [
         "FAILED while being prepared: …": "a node that cannot be prepared does not hold the others up",
         "…, which the other nodes follow, …": "nothing goes on without the node that the others follow",
@@ -33,7 +34,7 @@ struct OperationsPageTests {
     @Test func `every message of the page is one that the program prints`() throws {
         let page = try MarkdownPage(path: "docs/troubleshooting.md")
         let tried = Set(page.headings(below: "When a run halts"))
-        // A text that goes on in the next line of the source is one text.
+        // Join string literals that continue on the next source line.
         let sources = try Self.sources("Sources").replacing(/"\s*\+ "|\\\n\s*/, with: "")
         let messages = page.lines.filter { $0.kind == .heading }.compactMap { $0.text.wholeMatch(of: /### `(.+)`/)?.1 }
             .map(String.init).filter { !tried.contains($0) }
@@ -45,7 +46,7 @@ struct OperationsPageTests {
         }
     }
 
-    /// Every Swift file below a folder of the project, as one text.
+    /// Returns the text of all Swift files below a folder of the project.
     private static func sources(_ path: String) throws -> String {
         let folder = Project.file(path)
         let files = FileManager.default.enumerator(at: folder, includingPropertiesForKeys: nil)

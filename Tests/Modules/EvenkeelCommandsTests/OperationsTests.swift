@@ -5,14 +5,14 @@ import TestSupport
 import Testing
 
 extension SSHClusterFixture {
-    /// Has short times to wait, for the command that is to halt.
+    /// Writes settings with short timeouts, and returns the command line that uses them.
     fileprivate func withShortTimeouts(_ line: String = "run plan.json") throws -> String {
         let timeouts = "timeouts: {drain: 3s, nodeReady: 2s, recover: 3s}\n"
         try scratch.write(try scratch.text("evenkeel.yaml") + timeouts, to: "impatient.yaml")
         return "\(line) --config impatient.yaml"
     }
 
-    /// A site whose run was killed while its first node was out.
+    /// Runs `body` after a run was killed while its first node was out of service.
     fileprivate static func killed(
         isBystanderCordoned: Bool = false,
         _ body: (SSHClusterFixture) async throws -> Void
@@ -23,7 +23,7 @@ extension SSHClusterFixture {
         }
     }
 
-    /// Each of the commands refuses, and nothing is done on the cluster.
+    /// Expects that each command fails with `clue`, and that the cordons do not change.
     fileprivate func expectRefusal(by commands: String..., saying clue: String, isOneLine: Bool = true) async throws {
         let held = await cordoned()
         for command in commands {
@@ -40,8 +40,8 @@ extension SSHClusterFixture {
 }
 
 extension EndToEndTests {
-    /// `docs/operations.md` and `docs/troubleshooting.md`, tried: each test has the name of a heading, and does what it
-    /// says there with the built program. What takes a night is tried in virtual time, by `ExecutionTests`.
+    /// Tests the procedures in `docs/operations.md` and `docs/troubleshooting.md` with the built program. Most tests
+    /// are named after a heading there. `ExecutionTests` covers long procedures in virtual time.
     @Suite(.thorough) struct OperationsTests {
         // MARK: Stopping a run
 
@@ -130,7 +130,7 @@ extension EndToEndTests {
                     "still reports kubelet v1.35.4, not v1.36.2"
                 )
                 await site.setKubelet("v1.36.2")
-                // The others are there already, so that nothing is left to do on them.
+                // All nodes now report the target version, so the remaining ones need no work.
                 try await site.run("resume")
                 #expect(site.maintainedNodes.count == 1)
                 #expect(await site.cordoned().isEmpty)
@@ -195,7 +195,7 @@ extension EndToEndTests {
                 await site.releaseLease()
                 try await site.kill("resume --from-cluster --state-dir taken-over", at: "uncordoned")
                 try await site.run("resume", exits: 1).says("was taken over by")
-                // To take it back.
+                // Take the run over again from the cluster.
                 try await site.finishFromCluster()
             }
         }
@@ -205,11 +205,11 @@ extension EndToEndTests {
                 try site.scratch.copy("state", to: "copy")
                 try site.damageJournal()
                 try await site.expectRefusal(by: "resume", "abort", "status", saying: "is damaged")
-                // Restored from a copy, it goes on.
+                // The run continues after the folder is restored from a copy.
                 try site.scratch.remove("state")
                 try site.scratch.copy("copy", to: "state")
                 try await site.kill("resume", at: "uncordoned")
-                // Without one, from the cluster.
+                // Without a copy, the run continues from the state in the cluster.
                 try site.damageJournal()
                 try await site.finishFromCluster()
             }
@@ -221,7 +221,7 @@ extension EndToEndTests {
                 await site.send("DELETE", "/api/v1/namespaces/kube-system/configmaps/evenkeel-campaign")
                 await site.releaseLease()
                 try await site.run("resume --from-cluster --state-dir taken-over", exits: 1)
-                // The annotation tells the run's nodes from those of others.
+                // The annotation distinguishes the run's cordons from other cordons.
                 var owned: [String] = []
                 for node in await site.cordoned() {
                     let owner = await site.annotations(of: node)["evenkeel.io/cordoned-by"]?.string
@@ -238,7 +238,7 @@ extension EndToEndTests {
 
         @Test func `journal.sqlite-wal is missing`() async throws {
             try await SSHClusterFixture.killed { site in
-                // Only what comes after this lies beside the file.
+                // Checkpoint the journal, so that only later events are in the WAL file.
                 try site.touchJournal()
                 try await site.kill("resume", at: "uncordoned")
                 try site.scratch.remove(SSHClusterFixture.journal + "-wal", SSHClusterFixture.journal + "-shm")
@@ -252,7 +252,7 @@ extension EndToEndTests {
             try await SSHClusterFixture.killed { site in
                 try site.touchJournal("INSERT INTO grdb_migrations VALUES ('99 of a release to come')")
                 try await site.expectRefusal(by: "resume", saying: "was written by a newer evenkeel: use that release")
-                // That release has no such trouble.
+                // Remove the marker to stand in for the newer release, which can read the folder.
                 try site.touchJournal("DELETE FROM grdb_migrations WHERE identifier LIKE '99%'")
                 try await site.finish()
             }

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 extension EndToEndTests {
-    /// What plans promise, tried with the built program.
+    /// Checks with the built program that runs behave as their plans state.
     struct PlanGuaranteeTests {
         @Test func `the canary command of the first upgrade gives a plan on the demo's cluster`() async throws {
             let page = try MarkdownPage(path: "docs/first-upgrade.md")
@@ -26,7 +26,7 @@ extension EndToEndTests {
             }
         }
 
-        /// - Parameter annotation: what a colleague writes on the node after the plan was made.
+        /// - Parameter annotation: the annotation that another user sets on the node after planning.
         @Test(arguments: ["example.com/note", Node.cordonOwnerAnnotation, MaintenanceHold.annotation])
         func `a run accepts the planning user's cordon, but no later cordon or hold of another user`(
             annotation: String

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// What `evenkeel plan` prints for a small snapshot, in both forms.
+/// Tests the text and JSON output of `evenkeel plan` for a small snapshot.
 struct PlanOutputTests {
     private let plan = "plan maintenance --snapshot"
 
@@ -16,7 +16,7 @@ struct PlanOutputTests {
             try await $0.run("plan \(line) --snapshot shop.json", exits: nil)
         }
         #expect(result.errors == "")
-        // Without the moment and the folder in which the plan was made.
+        // Mask the creation time and the folder of the plan.
         let steady = result.output.replacing(/"createdAt" : \d+/, with: #""createdAt" : 0"#)
             .replacing(/"folder" : "[^"]*"/, with: #""folder" : "/here""#)
         try GoldenFile.expect(steady, is: golden)
@@ -29,7 +29,7 @@ struct PlanOutputTests {
             var plans: Set<[Substring]> = []
             for source in ["shop.json", "shop", "-"] {
                 let result = try await scratch.run("\(plan) \(source)", input: source == "-" ? snapshot : "")
-                // What follows is the next command, which names the source.
+                // Ignore the suggested next command, because it names the source.
                 plans.insert(Array(result.output.split(separator: "\n").prefix { !$0.hasPrefix("To run it") }))
             }
             #expect(plans.count == 1 && plans.allSatisfy { $0.count > 5 }, "\(plans)")

@@ -3,11 +3,11 @@ import Simulation
 import TestSupport
 import Testing
 
-/// The end of a plan that is longer than the screen, on a cluster of thirty nodes.
+/// Tests the last lines of a plan that is longer than the screen, on a cluster of 30 nodes.
 struct PlanSummaryTests {
     private static let snapshot = Project.file("Benchmarks/Data/thirty-nodes.json")
 
-    /// The same cluster with a PodDisruptionBudget that lets nothing go.
+    /// Returns the snapshot with the named PDB changed to allow no eviction.
     private static func blocked(by budget: String) throws -> String {
         var list = try FakeAPIJSONValue(parsing: String(contentsOf: snapshot, encoding: .utf8))
         var items = list.at("items").items

@@ -5,7 +5,7 @@ import Testing
 
 @testable import EvenkeelCommands
 
-/// What a hook hears of waves while nodes of several of them are out.
+/// Tests the wave events that hooks receive while nodes of several planned waves are out at once.
 struct PlannedWaveTrackerTests {
     private static let plan = [["a", "b"], ["c"]].enumerated().map { index, nodes in
         Wave(number: index + 1, rounds: 1, nodes: nodes, moves: [])
@@ -29,7 +29,7 @@ struct PlannedWaveTrackerTests {
         ]
         let whole = ["1 starts", "2 starts", "2 ends", "1 ends"]
         #expect(Self.waveEvents(of: PlannedWaveTracker(Self.plan), events) == whole)
-        // Another process goes on behind the eighth event.
+        // A new process resumes after the eighth event.
         let start = Instant(milliseconds: 0)
         let past = events.prefix(8).map { RecordedEvent(at: start, event: $0) }
         #expect(

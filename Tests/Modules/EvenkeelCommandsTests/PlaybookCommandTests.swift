@@ -6,7 +6,7 @@ import Testing
 @testable import EvenkeelCommands
 
 extension EndToEndTests {
-    /// `evenkeel playbook` as a process.
+    /// Runs `evenkeel playbook` as a process.
     struct PlaybookCommandTests {
         private static let good = """
             name: kernel

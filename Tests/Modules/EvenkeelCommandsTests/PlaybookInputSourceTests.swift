@@ -10,7 +10,7 @@ import Testing
 
 @testable import EvenkeelCommands
 
-/// Where the values of a playbook's inputs come from, and that secrets stay secret.
+/// Tests where the values of playbook inputs come from, and that secrets are never shown.
 struct PlaybookInputSourceTests {
     private static let text = """
         name: patch
@@ -38,7 +38,7 @@ struct PlaybookInputSourceTests {
         try RunInputOptions.parse(arguments).providedInputs(at: .default)
     }
 
-    /// What the playbook gets from a file with this text.
+    /// Returns the playbook with its inputs, given an input file with this text.
     private func work(file text: String, mode: Int = 0o600, _ more: String = "") async throws -> PlaybookWithInputs {
         try await ScratchFolder.with { scratch in
             let words = "--input-file \(try scratch.write(text, to: "secrets", mode: mode)) \(more)".unwrapped
@@ -136,7 +136,7 @@ struct PlaybookInputSourceTests {
         let first = UploadedFileTracker([hand(["a.deb": "1", "b.deb": "1"])])
         let changes = first.changes(in: ["a.deb": "2", "b.deb": "1", "c.deb": "1"], abort: "evenkeel abort")
         #expect(changes.count == 1 && changes.first?.hasPrefix("a.deb has changed") == true)
-        // A pause in which no file was brought forgets none.
+        // The record keeps the checksums of files that were not uploaded again.
         let record = first.record(of: ["a.deb": "2"])
         #expect(record == ["a.deb": "2", "b.deb": "1"])
         #expect(

@@ -1,18 +1,18 @@
 import Foundation
 import Testing
 
-/// What a rehearsal foretells, beside what a hundred real runs take on the practice cluster, in real time.
+/// Compares the durations that `evenkeel rehearse` predicts with 100 real-time runs on fake clusters.
 @Suite(.enabled(if: SoakTestSettings.runs > 0, "set EVENKEEL_SOAK"), .timeLimit(.minutes(30)))
 struct PredictedDurationTests {
-    /// Seconds that a run took, and those that half of the rehearsed nights take at most, and nine in ten.
+    /// The duration of a real run, with the predicted median and 90th percentile, in seconds.
     private typealias DurationSample = (length: Double, median: Double, ninetieth: Double)
 
-    /// Clusters side by side, with their runs one after another.
+    /// The number of clusters that are tested in parallel. Each executes its runs in sequence.
     private static let sites = 20
     private static let runs = 5
-    /// Runs that a rehearsal takes its times from.
+    /// The number of initial runs from which the simulation takes its timings.
     private static let first = 3
-    /// From 4 to 12 seconds.
+    /// A step that takes from 4 to 12 seconds.
     private static let script =
         #"sleep "$(($(od -An -N1 -tu1 /dev/urandom) % 9 + 4))"; echo "$NODE" >> "$SERVICED""#
 
@@ -51,7 +51,7 @@ struct PredictedDurationTests {
         return runs
     }
 
-    /// Seconds that one run takes.
+    /// Plans and executes one run, and returns its duration in seconds.
     private static func length(on site: SSHClusterFixture) async throws -> Double {
         try await site.plan()
         return try await site.run("run plan.json --quiet --output json --state-dir state").json.at("totals.duration")

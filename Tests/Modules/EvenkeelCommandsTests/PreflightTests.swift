@@ -4,7 +4,7 @@ import Simulation
 import Testing
 
 extension SSHClusterFixture {
-    /// Puts more keys into the playbook.
+    /// Adds top-level keys to the playbook.
     fileprivate func addToPlaybook(_ keys: String) throws {
         try scratch.replace("steps:", with: "\(keys)\nsteps:", in: "count.yaml")
     }
@@ -16,7 +16,7 @@ extension SSHClusterFixture {
         try await run("plan maintenance \(Self.selection) --ssh \(options)", exits: code)
     }
 
-    /// Each finding about a machine as `NODE SEVERITY RULE CODE`.
+    /// Returns each machine finding as `NODE SEVERITY RULE CODE`.
     fileprivate func machineFindings(_ options: String = "", exits code: Int32 = 0) async throws -> [String] {
         let findings = try await planWithSSH("--output json \(options)", exits: code).json.at("findings").array ?? []
         return findings.filter { $0.at("rule").string?.hasPrefix("machine-") == true }.map { finding in
@@ -186,7 +186,7 @@ extension EndToEndTests {
 
         @Test(.timeLimit(.minutes(1))) func `the machines are checked in parallel`() async throws {
             try await SSHClusterFixture.with { site in
-                // No check can end before all four have begun.
+                // Each check waits until all four have started.
                 try site.addToPlaybook(
                     """
                     preflight:

@@ -14,7 +14,7 @@ import Testing
 @testable import Monitoring
 
 extension EndToEndTests {
-    /// Probes and gates against servers that really listen, straight and through a real sshd.
+    /// Tests probes and gates against real servers, both directly and through a real sshd.
     struct ProbeTests {
         private typealias Target = ProbeSettings.Target
 
@@ -24,7 +24,7 @@ extension EndToEndTests {
 
         private static func port(_ number: Int) -> Target { .tcp(host: "127.0.0.1", port: number) }
 
-        /// What one look finds, without the time that it took.
+        /// Runs one probe and returns its result without the latency.
         private struct SingleProbeCheck {
             enum ProbeVerdict { case good, failed, missed }
 
@@ -56,7 +56,7 @@ extension EndToEndTests {
                 #expect(try await check(Self.page(web), within: .milliseconds(100)) == .failed)
                 return (Self.page(web), Self.port(web.port))
             }
-            // One that refuses the connection is down at once, however much time it has.
+            // A refused connection fails at once, regardless of the timeout.
             #expect(try await check(page, within: .seconds(3600)) == .failed)
             #expect(try await check(port) == .failed)
             try await check.prober.shutdown()
@@ -71,7 +71,8 @@ extension EndToEndTests {
             try await check.prober.shutdown()
         }
 
-        /// Runs `body` with a way to the nodes n-1 and n-2, and the port of the first. Nobody listens where n-2 should be.
+        /// Calls `body` with SSH access to the nodes n-1 and n-2, and the SSH port of n-1. No server listens at the
+        /// address of n-2.
         private func withNodes(_ body: (SSHNodeShell, [String: NodeSSHTarget], Int) async throws -> Void) async throws {
             try await ScratchFolder.with { scratch in
                 try await TestSSHServer.with(scratch, addresses: ["127.0.78.1"]) { sshd in

@@ -4,10 +4,10 @@ import TestSupport
 import Testing
 
 extension EndToEndTests {
-    /// A real Prometheus beside `evenkeel watch` and `evenkeel report`; with `make conformance`.
+    /// Tests `evenkeel watch` and `evenkeel report` with a real Prometheus. Runs in `make conformance`.
     @Suite(.enabled(if: ProcessInfo.processInfo.environment["EVENKEEL_PROGRAMS"] == "1"))
     struct PrometheusScrapeTests {
-        /// A Prometheus that scrapes one target every second.
+        /// Starts a Prometheus that scrapes one target every second.
         private func scraper(of target: String, at address: String, in scratch: ScratchFolder) throws -> ChildProcess {
             let job = "{job_name: evenkeel, static_configs: [{targets: [\"\(target)\"]}]}"
             try scratch.write("global: {scrape_interval: 1s}\nscrape_configs: [\(job)]\n", to: "prometheus.yml")
@@ -33,7 +33,7 @@ extension EndToEndTests {
                         let begin = ContinuousClock.now
                         try await wait(for: "up", toBe: 1)
                         try await wait(for: "evenkeel_period_seconds", toBe: 2_592_000)
-                        // Killed only after it has vouched for some time.
+                        // Kill the watcher only after it has recorded some observed time.
                         try await wait(for: "evenkeel_node_availability_ratio", toBe: 1)
                         lived += ContinuousClock.now - begin
                         return true
@@ -47,7 +47,7 @@ extension EndToEndTests {
                 )
                 let report = "report --state-dir state --last 1h --output"
                 let facts = try await site.run("\(report) json").json
-                // Before and after the watchers nobody looked, and no second of theirs counts twice.
+                // The time before and after the watchers is unobserved, and no observed second counts twice.
                 #expect(facts.at("observation.gaps").items.count >= 2)
                 let observed = facts.at("observation.secondsObserved").doubleOrNaN
                 #expect(0 < observed && observed <= lived / .seconds(1) + 1)
@@ -55,7 +55,7 @@ extension EndToEndTests {
                 #expect(probe.at("source") == "prometheus" && probe.at("figures.outages").doubleOrNaN > 0)
                 let down = probe.at("figures.secondsDown").doubleOrNaN
                 #expect(0 < down && down < probe.at("figures.secondsObserved").doubleOrNaN)
-                // Asked every 15 s, which is longer than all of this takes: so for something that always has a value.
+                // Use a constant query, because the query step of 15 s is longer than this whole test.
                 try await site.run("\(report) text --prometheus http://\(own) --query shop/cart=vector(0)")
                     .prints("shop/cart")
                 try site.scratch.write(try await site.run("\(report) openmetrics").output, to: "report.prom")

@@ -9,7 +9,7 @@ import Testing
 @testable import Monitoring
 
 extension EndToEndTests {
-    /// A report that asks a Prometheus; here a web server that answers as one would.
+    /// Tests reports that query Prometheus, with a stub web server.
     struct PrometheusSourceTests {
         private static let start: Int64 = 1_795_000_000
         private static let window = Interval(
@@ -61,7 +61,7 @@ extension EndToEndTests {
             }
             let unreachable = Self.probe("http://127.0.0.1:1")
             await Self.expect("refuses the connection", asking: unreachable)
-            // One that the settings name is said, and the report is drawn up without it.
+            // If a Prometheus from the settings is unreachable, the report is made without it.
             #expect(try await PrometheusHistoryReader(configuredProbes: [unreachable]).records(in: Self.window).isEmpty)
         }
 

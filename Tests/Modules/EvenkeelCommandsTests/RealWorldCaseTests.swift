@@ -3,7 +3,7 @@ import Foundation
 import Planning
 import Testing
 
-/// What people really have, and what must come out.
+/// Runs the program on situations from real clusters, and checks the expected results.
 struct RealWorldCaseTests {
     @Test(arguments: RealWorldScenario.names)
     func `each real-world case gives the expected result`(name: String) async throws {
@@ -60,14 +60,14 @@ struct RealWorldCaseTests {
 }
 
 extension RealWorldScenario.ExpectedCommandResult {
-    /// Whether it says anything that only a plan in JSON shows.
+    /// True if this run has expectations that need the plan as JSON.
     fileprivate var concernsPlan: Bool {
         last != nil || [planned, blocked, warnings, apart, moves, findings, noFindings].contains { $0 != nil }
     }
 }
 
 extension Finding {
-    /// - Parameter words: `RULE`, or `RULE SUBJECT`. A pod is also meant by the beginning of its name.
+    /// - Parameter words: `RULE` or `RULE SUBJECT`. For a pod, a prefix of its name also matches.
     fileprivate func isMeant(by words: String) -> Bool {
         let parts = words.split(separator: " ", maxSplits: 1).map(String.init)
         guard parts[0] == rule.rawValue, parts.count == 2 else { return parts[0] == rule.rawValue }

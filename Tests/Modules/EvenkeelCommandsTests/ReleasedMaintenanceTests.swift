@@ -4,16 +4,17 @@ import Simulation
 import Testing
 
 extension EndToEndTests {
-    /// Unattended maintenance that the release 1260579e has begun. Its windows have passed, so each test has its own.
+    /// Checks that unattended maintenance continues from state that release 1260579e wrote. The recorded windows have
+    /// passed, so each test sets its own.
     struct ReleasedMaintenanceTests {
         /// The settings of each service, without the windows.
         private static let settings = [
             "maintain": #"maintenance: [{playbook: playbook.yaml, selector: "\#(selector("worker-5,worker-9"))"}]"#,
             "agent": "orders: {site: practice, from: site/orders, reports: site/reports, signers: site/signers}",
         ]
-        /// When the window closed that the released records have as done, in milliseconds.
+        /// The closing time, in milliseconds, of the window that the release's records mark as done.
         private static let doneWindow = "1798329540000"
-        /// A later build has written these two, whose `maintain` was still that of the release.
+        /// A later build wrote these two states, but its `maintain` command was the same as in the release.
         private static let waitingRuns = ["waiting-stopped", "waiting-killed"]
 
         private static func selector(_ nodes: String) -> String { "kubernetes.io/hostname in (\(nodes))" }
@@ -57,7 +58,7 @@ extension EndToEndTests {
                     return try await site.status()
                 }
                 let run = try await site.status().at("run")
-                // The first window is closed. Too little is left of the second one for a wave.
+                // The first window is not open yet. The second has too little time left for a wave.
                 for window in [
                     OldReleaseFixture.Window(from: 120, to: 240), OldReleaseFixture.Window(from: -120, to: 3),
                 ] {

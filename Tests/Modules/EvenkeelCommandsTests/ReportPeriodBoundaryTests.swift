@@ -9,12 +9,13 @@ import Testing
 
 @testable import EvenkeelCommands
 
-/// A report reads only part of what is recorded. Yet an outage must be the same in every report that shows a part of it.
+/// Checks outages that cross the boundary of a report period. A report reads only part of the records, but every report
+/// must classify an outage the same way.
 struct ReportPeriodBoundaryTests {
     private struct RunFixture {
-        /// Seconds at which a pod of shop/web is evicted.
+        /// The times at which a pod of `shop/web` is evicted, in seconds.
         var evictions: [Int]
-        /// Nil where its process died.
+        /// The end time of the run, in seconds. Nil if its process died.
         var end: Int?
     }
 
@@ -23,7 +24,7 @@ struct ReportPeriodBoundaryTests {
 
     private static func at(_ second: Int) -> Instant { Instant(milliseconds: 1_790_000_000_000) + .seconds(second) }
 
-    /// - Parameter healthy: how many of three pods, from a second on.
+    /// - Parameter healthy: pairs of a time in seconds and the number of healthy pods, out of three, from then on.
     private static func write(_ runs: [RunFixture], _ healthy: [(Int, Int)], to scratch: ScratchFolder) async throws {
         for (number, run) in runs.enumerated() {
             let begun = at((run.evictions.first ?? 0) - 10)
@@ -60,7 +61,7 @@ struct ReportPeriodBoundaryTests {
         return ledger.report(on: period)
     }
 
-    /// Runs that looked themselves, each from its first sample up to a second.
+    /// Records runs with their own health samples. Each run observes from its first sample until `end`.
     private static func write(
         lookingRuns runs: [(healthy: [(Int, Int)], end: Int)],
         to scratch: ScratchFolder
@@ -85,7 +86,7 @@ struct ReportPeriodBoundaryTests {
                     end: random.below(4) == 0 ? nil : evictions[2] + random.below(600)
                 )
             }
-            // Something changes right after each eviction, and at other times.
+            // The health changes right after each eviction, and at random other times.
             let moments = Set(runs.flatMap(\.evictions).map { $0 + 1 } + (0..<60).map { _ in 1 + random.below(29_000) })
             let healthy = [(0, 3)] + moments.sorted().map { ($0, random.below(4)) }
             let edges = (0..<3).map { _ in random.below(Self.length) }.sorted()
@@ -119,7 +120,7 @@ struct ReportPeriodBoundaryTests {
             let run = RunFixture(evictions: [3600], end: 3640)
             let healthy = [(0, 2), (3602, 0), (3900, 2), (4200, 0), (4260, 2)]
             try await Self.write([run], healthy, to: scratch)
-            // The workload has as many pods as before in second 3900, so that what follows is not the run's doing.
+            // The workload has recovered at second 3900, so the later outage is not caused by the run.
             let figures = try await Self.figures(from: 3660, to: 7200, scratch)
             #expect(figures.secondsDownPlanned == 240 && figures.secondsDownUnplanned == 60)
         }

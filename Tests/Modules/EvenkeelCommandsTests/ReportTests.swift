@@ -5,14 +5,14 @@ import Storage
 import Testing
 
 extension EndToEndTests {
-    /// `evenkeel report`, `watch`, `history export` and `import` as processes.
+    /// Runs `evenkeel report`, `watch`, `history export` and `history import` as processes.
     struct ReportTests {
         @Test func `only the time that a killed watcher has saved counts as observed`() async throws {
             try await SSHClusterFixture.with { site in
                 let watch = "watch --config evenkeel.yaml --state-dir state"
                 for _ in 0..<2 { try await site.kill(watch, at: "watching 3 workloads and 5 nodes") }
                 let period = try await site.run("report --state-dir state --last 1h --output json").json
-                // Each wrote down its first look and nothing after it.
+                // Each watcher saved only its initial state before it was killed.
                 #expect(period.at("observation.secondsUnobserved") == 3600)
                 #expect(
                     period.at("nodes").array?.isEmpty == true && period.at("totals.secondsObserved").doubleOrNaN == 0

@@ -3,7 +3,7 @@ import Simulation
 import Testing
 
 extension EndToEndTests {
-    /// A run seen and steered from a second terminal, and taken up again.
+    /// Tests watching, pausing, aborting and resuming a run from a second terminal.
     struct RunControlTests {
         @Test func `a second terminal sees an active run, cannot start it again, and can pause it`() async throws {
             try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting) { site in
@@ -49,7 +49,7 @@ extension EndToEndTests {
                 try site.scratch.copy("evenkeel.yaml", to: "prod.yaml")
                 try await site.run("run plan.json --quiet --config prod.yaml", exits: 4)
                 try await site.plan("--max-out 2")
-                // The refused run does not change how the last one goes on.
+                // The rejected run does not change the command that resumes the previous run.
                 let resumeCommand = "evenkeel resume --config prod.yaml"
                 try await site.run("run plan.json --pace wave", exits: 1).says("`\(resumeCommand)`")
                 #expect(try await site.status().at("next").string == resumeCommand)
@@ -92,7 +92,7 @@ extension EndToEndTests {
 
         // MARK: A step that hangs, which a person ends by typing what the screen says and nothing else
 
-        /// Twelve nodes, on one of which the step hangs until the file `repaired` is there.
+        /// Runs `body` with twelve nodes. On one node, the step hangs until the file `repaired` exists.
         private func withHangingNode(_ body: (SSHClusterFixture) async throws -> Void) async throws {
             let script = #"""
                 while [ "$NODE" = worker-3 ] && ! test -e "$(dirname "$SERVICED")/repaired"; do echo still waiting; sleep 1; done

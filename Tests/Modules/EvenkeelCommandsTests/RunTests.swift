@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 extension EndToEndTests {
-    /// `evenkeel run` as a process against the practice API and a real sshd.
+    /// Runs `evenkeel run` as a process against the fake API server and a real sshd.
     struct RunTests {
         @Test func `every node is maintained once and uncordoned, as events, history and reports show`() async throws {
             try await SSHClusterFixture.planned(isBystanderCordoned: true) { site in
@@ -82,10 +82,10 @@ extension EndToEndTests {
             async throws
         {
             try await SSHClusterFixture.planned { site in
-                // The line is written before the lease is given back; which of the two the kill meets does not matter.
+                // The line is printed before the Lease is released. The kill may come before or after the release.
                 _ = try await site.tool.run(["run", "plan.json"]) { $0.hasSuffix("finished") }
                 try await site.finish("run plan.json")
-                // As if another cluster had been recorded there.
+                // Change the recorded cluster identity to that of another cluster.
                 try site.scratch.write("0f0f0f0f-0000\n", to: "\(SSHClusterFixture.record)/cluster")
                 try await site.plan()
                 try await site.run("run plan.json")
@@ -115,7 +115,7 @@ extension EndToEndTests {
                 try await refusal(with: "client_key", as: site.scratch.text("stranger_key"))
                     .says("login refused", "authorized_keys")
                 try await refusal(with: "client_key", as: nil).says("client_key", "cannot read the private key")
-                // Nodes of the same names, with other UIDs.
+                // Change the node UIDs in the plan, as if it were for another cluster with the same node names.
                 let other = try site.scratch.text("plan.json").replacing(/"(worker-\d)" : "[^"]+"/) {
                     #""\#($0.1)" : "other""#
                 }
@@ -127,7 +127,7 @@ extension EndToEndTests {
             }
         }
 
-        /// The run halts in one line that names the step, the node that stays cordoned, and the way on.
+        /// Expects that the run halts with one line that names the step, the cordoned node and the resume command.
         private func expectHalt(_ site: SSHClusterFixture, because reason: String) async throws {
             let result = try await site.run("run plan.json --quiet", exits: 4)
             result.complains("worker-", "step \u{201C}count\u{201D}", reason, "evenkeel resume")

@@ -9,7 +9,8 @@ import Testing
 @testable import NodeAccess
 @testable import SSH
 
-/// Which of the command line, the settings and the ssh configuration says how a node is reached, and sudo's password.
+/// Tests the precedence of the command line, the settings and the ssh configuration. Also tests the sudo password and
+/// SSH keys.
 struct SSHAccessResolverTests {
     private static let config = """
         Host w1

@@ -6,7 +6,7 @@ import Testing
 
 extension SSHClusterFixture {
     fileprivate static let alwaysOpenWindow = #"windows: ["daily 00:00-24:00"]"#
-    /// A step that ends only when the file `go-NODE` or `go` is there.
+    /// A step that ends only when the file `go-NODE` or `go` exists.
     fileprivate static let gatedScript =
         #"\#(countingScript); until test -e "${SERVICED%/*}/go" -o -e "${SERVICED%/*}/go-$NODE"; do sleep 0.05; done"#
 
@@ -14,7 +14,7 @@ extension SSHClusterFixture {
         try scratch.write("maintenance: [{playbook: count.yaml, \(keys)}]\n", to: "patches.yaml")
     }
 
-    /// Sends the standing order 1, for a window that is always open.
+    /// Sends order 1, a scheduled maintenance order whose window is always open.
     fileprivate func orderMaintenance(_ keys: String = "selector: role!=bystander", _ options: String = "") async throws
     {
         try configure(Self.alwaysOpenWindow)
@@ -22,8 +22,8 @@ extension SSHClusterFixture {
         try await order("orders/1.order", "patches.yaml --action maintain \(options)")
     }
 
-    /// Lets the agent work until one more node is in its step, sends a signed order, and lets that step end once the run
-    /// has been asked to stop.
+    /// Runs the agent until one more node starts its step, then sends a signed order. The step ends after the run is
+    /// asked to stop.
     fileprivate func stopAtNextNode(by file: String) async throws -> EvenkeelProcess.CommandOutput {
         let before = maintainedNodes
         async let work = pollOnce()
@@ -40,7 +40,7 @@ extension SSHClusterFixture {
 }
 
 extension EndToEndTests {
-    /// Standing orders, the orders that stop them, and what the desk hears of both.
+    /// Tests scheduled maintenance orders, the orders that stop them, and the reports about both.
     struct ScheduledMaintenanceOrderTests {
         @Test func `each signed pause takes effect, and a late revocation with a used serial stops a resumed run`()
             async throws
@@ -106,7 +106,7 @@ extension EndToEndTests {
                 try await site.finish(SSHClusterFixture.pollOnce)
                 try await site.overview().prints("by order 1 until 2099-01-02", "count: last window: done", "good")
 
-                // The same order in a later window, after its end.
+                // Simulates a later window, after the end date of the same order.
                 try site.scratch.replace(/(?s)-----BEGIN.*/, with: "", in: "state/agent/standing.order")
                 try site.scratch.replace(/"until" : [0-9]+/, with: #""until" : 1000"#, in: "state/agent/standing.order")
                 for name in ["kim", "lee"] { try await site.run("order sign state/agent/standing.order --key \(name)") }
@@ -146,7 +146,7 @@ extension EndToEndTests {
                 try await site.run(make, exits: 1).says("\(alias), a name from an anonymous snapshot")
                 try site.scratch.write("damaged", to: "\(SSHClusterFixture.reports)/00000002-snapshot.json.gz")
                 try await site.run(make).complains("the selector is not checked", "00000002-snapshot.json.gz")
-                // A desk without the snapshot cannot know, so the site refuses it.
+                // Without the snapshot, the sender cannot detect the alias. The agent rejects the order instead.
                 try site.scratch.remove("\(SSHClusterFixture.reports)/00000002-snapshot.json.gz")
                 try await site.order("orders/2.order", "patches.yaml --action maintain")
                 try site.configure(SSHClusterFixture.alwaysOpenWindow)

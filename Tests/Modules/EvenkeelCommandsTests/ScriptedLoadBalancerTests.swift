@@ -3,9 +3,9 @@ import Testing
 
 @testable import EvenkeelCommands
 
-/// A site's own commands for its load balancer, run on this machine.
+/// Tests the user-defined load balancer commands, run on this machine.
 struct ScriptedLoadBalancerTests {
-    /// A file named after the host stands for a user who is served there.
+    /// Returns settings in which a file named after the host represents an open connection to that host.
     private func settings(in scratch: ScratchFolder, shut: String?) -> LoadBalancerSettings {
         let idle = "test ! -e '\(scratch.path("served"))-'\"$HOST\""
         return LoadBalancerSettings(

@@ -2,11 +2,11 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Lists the arguments of all processes in `serviced.ps`.
+/// A shell command that appends the arguments of all processes to `serviced.ps`.
 private let listing =
     #"for process in /proc/[0-9]*; do tr '\0' ' ' <"$process/cmdline" 2>/dev/null || :; echo; done >>"$SERVICED.ps""#
 
-/// Whether accounts can be made that nobody else sees, and sudo be asked.
+/// True if the tests can create user accounts in a private mount namespace and call sudo.
 private let hasAccounts =
     geteuid() == 0
     && ["sudo", "script", "unshare", "openssl"].allSatisfy {
@@ -14,7 +14,8 @@ private let hasAccounts =
     }
 
 extension EndToEndTests {
-    /// Where a secret could show: everything that a run writes, and the arguments of every process meanwhile.
+    /// Searches for leaked secrets in everything that a run writes, and in the arguments of all processes during the
+    /// run.
     struct SecretTests {
         private static let ends: [(String, Int32)] = [
             (#"echo "the server refused $TOKEN" >&2; exit 1"#, 4), ("exit 3", 4), (SSHClusterFixture.countingScript, 0),
@@ -25,10 +26,10 @@ extension EndToEndTests {
         {
             let telling = #"echo "token: $TOKEN"; echo "token: $TOKEN" >&2"#
             try await SSHClusterFixture.with(script: "\(telling)\n\(listing)\n\(end)") { site in
-                // Quotes and spaces, so that no escaped form of it hides from the search either.
+                // The secret has quotes and spaces, so the search also finds its escaped forms.
                 try site.requireToken(#"hunter2 "of" wolves"#)
                 try await site.plan()
-                // The step does see it, and its output is kept, without it.
+                // The step receives the secret. The step's output is stored with the secret masked.
                 try await site.run("run plan.json --input-file secrets --verbose --output json", exits: status)
                     .says("token: •••").omits("hunter2")
                 try await site.run("report --output json").omits("hunter2")
@@ -38,12 +39,12 @@ extension EndToEndTests {
         }
     }
 
-    /// Secrets of the operator's own: a key's passphrase, typed on a terminal, and the password that sudo asks for.
+    /// Tests the user's own secrets: a key passphrase typed on a terminal, and the sudo password.
     @Suite(.enabled(if: hasAccounts, "needs root, sudo and mount namespaces")) struct PasswordTests {
         private static let password = "hunter2 of wolves"
         private static let account = "evenkeel-ops"
 
-        /// Lets the real sudo of this machine know an account that only sshd's own view of the machine has.
+        /// Returns a script that adds a sudo account. The account exists only in the mount namespace of sshd.
         private static func accounts(_ scratch: ScratchFolder) -> String {
             """
             for file in passwd shadow sudoers; do cp -p /etc/$file \(scratch.folder)/$file; done
@@ -54,7 +55,8 @@ extension EndToEndTests {
             """
         }
 
-        /// Types the passphrase once it is asked for; what the terminal shows is in `screen`.
+        /// A script that types the passphrase when the prompt appears. The terminal output is saved in the file
+        /// `screen`.
         private static let typing = """
             mkfifo typed
             script -qefc "$0 $COMMAND" screen <typed >/dev/null 2>&1 &
@@ -72,7 +74,7 @@ extension EndToEndTests {
             exit $code
             """
 
-        /// Runs the plan with this password in its file, and answers what the terminal shows.
+        /// Writes the password file, runs the plan, and returns the terminal output.
         private func screen(
             password: String,
             options: String,
@@ -92,7 +94,7 @@ extension EndToEndTests {
         @Test func `a wrong password stops the run early, and no password or passphrase ever shows`() async throws {
             let script = "echo \"step as $(id -un)\"\n\(listing)\n\(SSHClusterFixture.countingScript)"
             try await SSHClusterFixture.with(script: script, machine: Self.accounts) { site in
-                // Whoever types must not have it in his arguments either.
+                // The passphrase comes from a file, so it is not in the arguments of the typing script.
                 try site.scratch.write("correct horse battery\n", to: "phrase")
                 try await site.shell(#"ssh-keygen -q -p -P '' -N "$(cat phrase)" -f client_key"#)
                 try site.scratch.replace("user: \(NSUserName())", with: "user: \(Self.account)", in: "evenkeel.yaml")

@@ -5,7 +5,7 @@ import Testing
 
 @testable import EvenkeelCommands
 
-/// The file of secrets, which a shell may read too.
+/// Tests parsing of the secrets file, which a shell may also read.
 struct ShellAssignmentTests {
     private static let sameAsShell: [(line: String, value: String)] = [
         ("export A=one", "one"), ("  A=two", "two"), ("A=three  ", "three"), (#"A="four" # rotated in May"#, "four"),

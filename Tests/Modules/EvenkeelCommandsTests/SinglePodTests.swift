@@ -2,9 +2,9 @@ import Simulation
 import Testing
 
 extension EndToEndTests {
-    /// A workload of one pod, whose users notice little or nothing.
+    /// Tests the features that shorten or avoid the downtime of a workload with one pod.
     struct SinglePodTests {
-        /// A `crictl` that knows no image, and writes down what it pulls.
+        /// Returns a script that installs a fake `crictl`, which has no images and records each pull.
         private static func machine(_ scratch: ScratchFolder) -> String {
             """
             mkdir -p '\(scratch.path("tools"))'
@@ -24,7 +24,7 @@ extension EndToEndTests {
         func `only the image of a single-pod workload is pre-pulled, unless the policy disables it`(
             pulls: Bool
         ) async throws {
-            // The step takes long enough for a pull beside it.
+            // The step takes long enough for an image pull to finish in parallel.
             let (script, cluster) = (
                 "sleep 1; \(SSHClusterFixture.countingScript)",
                 SSHClusterFixture.cluster().adding([SSHClusterFixture.singlePodDeployment])
@@ -42,7 +42,7 @@ extension EndToEndTests {
         func `the new pod is ready before the old one stops, by annotation or policy`(asks: Bool) async throws {
             var solo = SSHClusterFixture.singlePodDeployment
             if asks { solo.value["metadata", "annotations"] = ["evenkeel.io/move": "start-first"] }
-            // No eviction would ever be allowed.
+            // This PDB never allows an eviction.
             let cluster = SSHClusterFixture.cluster().adding([solo, .budget("shop", "solo", maxUnavailable: 0)])
             try await SSHClusterFixture.with(cluster: cluster) { site in
                 if !asks { try site.configure("policy: {startFirst: true}") }

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// `evenkeel snapshot`: a file that plans as the cluster does.
+/// Tests that a file from `evenkeel snapshot` gives the same plan as the live cluster.
 struct SnapshotCommandTests {
     private let plan = "plan maintenance --max-out 2 --output json"
 
@@ -49,13 +49,13 @@ struct SnapshotCommandTests {
         }
     }
 
-    /// Names by what stands for them.
+    /// Returns the real names, indexed by alias.
     private static func names(in scratch: ScratchFolder) -> [String: String] {
         let pairs = scratch.lines("names.tsv").map { $0.split(separator: "\t").map(String.init) }
         return Dictionary(uniqueKeysWithValues: pairs.map { ($0[1], $0[0]) })
     }
 
-    /// Names the first line that differs.
+    /// Expects equal plans, and reports the first line that differs.
     private static func expectSame(_ plan: String, _ names: [String: String], as other: String) throws {
         let (lines, expected) = (try lines(plan, names), try lines(other, [:]))
         #expect(lines.count == expected.count)
@@ -63,7 +63,7 @@ struct SnapshotCommandTests {
         #expect(different == nil)
     }
 
-    /// A plan's file, but for the moment it was made, and for the UIDs, which anonymous snapshots do not have.
+    /// Returns the lines of a plan file without timestamps and UIDs. Anonymous snapshots have no UIDs.
     private static func lines(_ plan: String, _ names: [String: String]) throws -> [Substring] {
         let renamed = plan.replacing(#/[a-z]+[0-9]+/#) { names[String($0.output)] ?? String($0.output) }
         var json = try #require(JSONSerialization.jsonObject(with: Data(renamed.utf8)) as? [String: Any])

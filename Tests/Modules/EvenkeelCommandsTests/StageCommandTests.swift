@@ -4,9 +4,10 @@ import TestSupport
 import Testing
 
 extension EndToEndTests {
-    /// Files that are on every node before the first one leaves service.
+    /// Tests that playbook files are uploaded to every node before the first cordon.
     struct StageCommandTests {
-        /// A site whose playbook brings a file to each node, each to a place of its own, as all share one machine.
+        /// Runs `body` with a playbook that uploads one file per node. Each node has its own path, because all share
+        /// one machine.
         private func withFiles(_ body: (SSHClusterFixture) async throws -> Void) async throws {
             try await SSHClusterFixture.with { site in
                 let playbook = """
@@ -48,7 +49,8 @@ extension EndToEndTests {
                 let again = try await elsewhere.run("stage \(options) --quiet")
                 again.prints(exactly: SSHClusterFixture.workers.map { "\($0): 1 file, all there already\n" }.joined())
                 #expect(again.errors.isEmpty)
-                // On another machine the files are seen from the same place in the working folder.
+                // If the plan's folder does not exist, as on another machine, files are found relative to the working
+                // folder.
                 try site.scratch.copy("plan.json", to: "carried.json")
                 let folder = #""folder" : "\#(site.scratch.folder)""#
                 try site.scratch.replace(folder, with: #""folder" : "/not/here""#, in: "carried.json")
@@ -76,12 +78,12 @@ extension EndToEndTests {
             }
         }
 
-        /// Where somebody stands who takes a broken run up.
+        /// The machine and folder from which the user resumes an interrupted run.
         enum ResumeLocation: CaseIterable {
             case sameMachine
-            /// With the same folders, but another record of runs.
+            /// The same folders, but a different state folder.
             case fromCluster
-            /// With the playbook and its files in the working folder.
+            /// The playbook and its files are in the new working folder.
             case colleague
         }
 

@@ -3,7 +3,7 @@ import Testing
 
 @testable import EvenkeelCommands
 
-/// Commands that are printed for people to type next.
+/// Tests the follow-up commands that are suggested to the user.
 struct SuggestedCommandsTests {
     @Test func `suggested commands repeat the options that the run was started with`() throws {
         var origin = SavedRunOptions(

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 extension EndToEndTests {
-    /// Machines that are lost, disks that are full, gates and hooks: with the built program.
+    /// Tests takeovers, full disks, gates and hooks with the built program.
     struct TakeoverAndHaltTests {
         @Test(.thorough) func `another machine takes over from the cluster, and the first one yields`() async throws {
             try await SSHClusterFixture.planned(isBystanderCordoned: true) { site in
@@ -16,7 +16,7 @@ extension EndToEndTests {
                 try await site.finish("resume --state-dir b")
                 try await site.finish("run plan.json --state-dir a")
                     .says("was taken over by another machine, and has come to its end there")
-                // The first machine has the whole story, and can work again.
+                // The first machine now has the complete history, and can start new runs.
                 #expect(try await site.status("--state-dir a").at("state") == "finished")
                 try await site.plan()
                 try await site.run("run plan.json --state-dir a")
@@ -27,7 +27,7 @@ extension EndToEndTests {
             async throws
         {
             try await SSHClusterFixture.planned(isBystanderCordoned: true) { site in
-                // Files may not grow past some hundred blocks of 512 bytes: the journal fills up amid the run.
+                // Limit files to 300 blocks of 512 bytes, so that the journal fills up during the run.
                 try await site.tool.shell(#"ulimit -f 300; exec "$0" run plan.json --quiet"#).ends(.exited(4))
                     .complains("halted safely: the disk of the state folder is full")
                 try await site.finish()

@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 extension EndToEndTests {
-    /// The screens on a real terminal, which tmux plays.
+    /// Tests the output on a real terminal, provided by tmux.
     @Suite(.enabled(if: ProcessInfo.processInfo.environment["EVENKEEL_PROGRAMS"] != nil))
     struct TerminalTests {
         @Test(arguments: [80, 100, 200])
@@ -17,14 +17,14 @@ extension EndToEndTests {
                 #expect(plan.first?.hasPrefix("OK  All 4 selected nodes can be maintained.") == true, "\(plan)")
                 let run = try await Self.show("run plan.json", width, site)
                 #expect(run.contains { $0.contains("back in service") })
-                // The table below the lines is gone in the end: only that of the report is left.
+                // The live progress table is erased at the end. Only the table of the report remains.
                 #expect(run.count { $0.hasPrefix("NODE ") } == 1)
                 #expect(try await Self.show("status", width, site).first?.hasPrefix("DONE") == true)
                 #expect(try await Self.show("report", width, site).contains("3 workloads stayed healthy"))
             }
         }
 
-        /// Types a command, and reads the screen once it has ended.
+        /// Runs a command in tmux, and returns the screen contents after the command has ended.
         private static func show(_ command: String, _ width: Int, _ site: SSHClusterFixture) async throws -> [String] {
             try site.scratch.write("exec env -u NO_COLOR \"$1\" \(command)\n", to: "typed")
             let script = #"""
@@ -36,7 +36,7 @@ extension EndToEndTests {
                 screen kill-server
                 """#
             try await site.shell(script)
-            // A terminal breaks what is too long for it.
+            // The two captures differ if the terminal had to wrap a line.
             #expect(try site.scratch.text("screen") == site.scratch.text("unwrapped"), "\(width) columns: \(command)")
             return site.scratch.lines("screen")
         }

@@ -5,13 +5,13 @@ import TestSupport
 import Testing
 
 extension EndToEndTests {
-    /// An upgrade with a way back, by the built program.
+    /// Tests a trial upgrade and its rollback with the built program.
     struct TrialUpgradeRunTests {
         private static let old = Version(major: 1, minor: 35, patch: 4)
         private static let new = Version(major: 1, minor: 36, patch: 2)
         private static let servers = Array(SSHClusterFixture.workers.prefix(3))
 
-        /// Three of the four nodes serve the API, and a trial is planned.
+        /// Runs `body` with a planned trial upgrade. Three of the four nodes are control-plane nodes.
         private func withTrial(before: String = "", _ body: (SSHClusterFixture) async throws -> Void) async throws {
             let noting = #"echo "$UPGRADE_STEP $TARGET_VERSION" >>"$(dirname "$SERVICED")/steps""#
             try await SSHClusterFixture.with(script: "\(before)\n\(noting)\n\(SSHClusterFixture.countingScript)") {
@@ -26,14 +26,14 @@ extension EndToEndTests {
             }
         }
 
-        /// Each server, and no other node, has taken this step once since the last call.
+        /// Expects that each control-plane node, and no other node, ran this step once since the last call.
         private func expectStep(_ step: String, _ site: SSHClusterFixture) throws {
             #expect(site.maintainedNodes == Self.servers, "\(step)")
             #expect(site.scratch.lines("steps") == [step, step, step])
             try site.scratch.remove("serviced", "steps")
         }
 
-        /// The trial has come to its end, and the servers are as it leaves them.
+        /// Expects a finished trial, then lets the API servers report the new version and emulate the old one.
         private func endTrial(_ site: SSHClusterFixture) async throws {
             try expectStep("trial v1.36.2", site)
             await site.setServerVersion(Self.new, as: Self.old)
@@ -82,7 +82,7 @@ extension EndToEndTests {
             }
         }
 
-        /// Kills the command once at each of these moments, as the run's own lines tell them, and resumes it.
+        /// Kills the command once at each of four progress lines, and resumes it each time.
         private func killAndResume(
             _ line: String,
             _ site: SSHClusterFixture

@@ -5,7 +5,7 @@ import Planning
 import Rollout
 
 extension RunSpec {
-    /// Every node has the same steps.
+    /// Creates a spec in which every node has the same steps.
     init(_ waves: [[String]], steps: [String] = ["patch"]) {
         self.init(
             waves: zip(1..., waves).map { Wave(number: $0, rounds: 1, nodes: $1, moves: []) },
@@ -13,7 +13,8 @@ extension RunSpec {
         )
     }
 
-    /// The same job for every node; whether it is needed is asked where there is something to prepare and to do.
+    /// Returns the same job for every node. The job has a `needed` script only if there are both preparations and
+    /// steps.
     func nodeJobs(_ steps: [PlaybookStep], after preparations: [PlaybookStep]) -> [String: NodePlaybookJob] {
         let needed = preparations.isEmpty || steps.isEmpty ? nil : "ask"
         return self.steps.keys.reduce(into: [:]) { jobs, name in
@@ -51,7 +52,7 @@ extension Node {
 }
 
 extension Pod {
-    /// Of a Deployment of the same name.
+    /// Returns a pod that belongs to a Deployment of the same name.
     static func only(of name: String, on node: String) -> Pod {
         let workload = WorkloadID(kind: "Deployment", namespace: "shop", name: name)
         let owner = OwnerReference(kind: "ReplicaSet", name: name)
@@ -60,7 +61,7 @@ extension Pod {
 }
 
 extension Cluster {
-    /// Each pod is all that its workload wants.
+    /// Creates a cluster in which each pod is the only replica of its workload.
     init(_ nodes: [Node], singles pods: [Pod]) {
         let workloads = pods.compactMap(\.workload).map { Workload(id: $0, replicas: 1) }
         self.init(nodes: nodes, pods: pods, workloads: workloads)
@@ -68,7 +69,7 @@ extension Cluster {
 }
 
 extension RunConclusion {
-    /// Nil where the run did not halt.
+    /// The reason for the halt. Nil if the run did not halt.
     var whyHalted: String? { if case .halted(let reason) = self { reason } else { nil } }
 }
 

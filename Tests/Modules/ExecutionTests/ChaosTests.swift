@@ -7,11 +7,10 @@ import Simulation
 import TestSupport
 import Testing
 
-/// Campaigns of many nodes in a cluster where everything goes wrong now and then: connections are reset, steps fail,
-/// machines do not come back, other nodes are lost, budgets are tightened, colleagues delete and cordon nodes, webhooks say
-/// no, and the process dies.
+/// Simulates runs on many nodes with random faults. Connections reset, steps fail, machines stay down, other nodes are
+/// lost, and PDBs get stricter. Other users delete and cordon nodes, webhooks deny requests, and the process crashes.
 ///
-/// `EVENKEEL_SOAK` makes it 200 campaigns of 200 nodes each; `EVENKEEL_CAMPAIGNS` says how many.
+/// `EVENKEEL_SOAK` selects 200 runs of 200 nodes each. `EVENKEEL_CAMPAIGNS` sets the number of runs.
 struct ChaosTests {
     private static let environment = ProcessInfo.processInfo.environment
     private static let requestedCount = environment["EVENKEEL_CAMPAIGNS"].flatMap { UInt64($0) }
@@ -65,13 +64,14 @@ struct ChaosTests {
                 continue
             }
             #expect(done["patch"] == 1, "seed \(seed): \(name)")
-            // What was taken back is done anew.
+            // A step that was undone runs again.
             let takenBack = simulation.events.count { if case .undone(name, 1, _) = $0 { true } else { false } }
             #expect((1...1 + takenBack).contains(done["reboot"] ?? 0), "seed \(seed): \(name)")
         }
     }
 
-    /// Replays the journal as `status` does: each node has its words, and what is cordoned is known to be so.
+    /// Replays the journal as `status` does. Expects a status text for each node, and the correct set of cordoned
+    /// nodes.
     private func expectConsistentStatus(_ simulation: RunSimulation, _ conclusion: RunConclusion?, _ comment: Comment) {
         let outline = RunSpec(waves: simulation.outline.waves, steps: [:])
         let rollout = RunStateMachine(outline, after: simulation.events, at: simulation.stage.now)
@@ -81,12 +81,12 @@ struct ChaosTests {
         for name in simulation.waves.joined() { #expect(!words.text(of: name).isEmpty, comment) }
         let cordoned = Set(simulation.state.nodes.values.filter { $0.cordonOwner == "run-1" }.map(\.name))
         let known = Set(rollout.cordonedNodes)
-        // A process that died may have cordoned, or given back, what it could not write down any more.
+        // A crashed process may have cordoned or uncordoned a node without recording that.
         if conclusion != nil { #expect(cordoned == known, comment) }
     }
 }
 
-/// A wave may start only while all other nodes are Ready.
+/// Lets a wave start only while all uncordoned nodes are Ready.
 struct AllNodesReadyValidator: WaveValidator {
     func validate(_ wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveValidationResult
     {

@@ -7,8 +7,8 @@ import Simulation
 import TestSupport
 import Testing
 
-/// The process dies at every instant there is: before and after each write of the journal, and before and after each
-/// effect. Whatever the instant, the next process ends the campaign, and nothing is done twice.
+/// Crashes the process before and after each journal write and each effect. The next process must always finish the
+/// run, and do nothing twice.
 struct CrashRecoveryTests {
     private func makeSimulation(_ seed: UInt64 = 2, _ change: (inout RunSimulation) -> Void = { _ in }) -> RunSimulation
     {
@@ -50,7 +50,7 @@ struct CrashRecoveryTests {
     @Test func `a run recovers from a crash during rebalancing, and no workload loses too many pods`() throws {
         var moved = 0
         for seed in 1...6 as ClosedRange<UInt64> {
-            /// The pods that have moved, which is said once.
+            /// Returns the number of moved pods, which must be reported exactly once, and the number of crash points.
             func play(dyingAt crashPoint: Int?) throws -> (pods: Int, instants: Int) {
                 var voyage = RunSimulation(seed: seed, workers: 3, apps: 5, asking: Resources(cpu: 150_000, pods: 1))
                 voyage.outline.rebalances = true
@@ -125,7 +125,7 @@ struct CrashRecoveryTests {
         #expect(crashes > TestThoroughness.cases(40, of: 250))
     }
 
-    /// The machine's clock was set forward or back between two processes.
+    /// The machine's clock is set forward or back between two processes.
     @Test(arguments: [-400 * 86_400, -7200, -60, 60, 7200, 400 * 86_400])
     func `a run survives a clock jump, and journal timestamps never go back`(seconds: Int) throws {
         for crashPoint in stride(from: 20, through: 180, by: 20) {
@@ -138,7 +138,7 @@ struct CrashRecoveryTests {
 
     // MARK: A run that has begun with some nodes of a wave and not with others
 
-    /// One node at a time, whatever was planned.
+    /// Replaces the plan with waves of one node each.
     private struct OneNodePerWaveValidator: WaveValidator {
         func validate(
             _ wave: Wave,
@@ -151,9 +151,10 @@ struct CrashRecoveryTests {
         }
     }
 
-    /// Campaigns of two nodes at a time, whose first process died with a node out of service, and that node's name.
+    /// Returns runs with waves of two nodes whose first process crashed during a node's maintenance, each with that
+    /// node's name.
     ///
-    /// - Parameter judge: of the next process.
+    /// - Parameter judge: the validator for the next process.
     private func crashedRuns(thenJudgedBy judge: any WaveValidator) throws -> [(voyage: RunSimulation, begun: String)] {
         try stride(from: 12, to: 150, by: 6).compactMap { crashPoint in
             var voyage = RunSimulation(seed: 1, workers: 4, apps: 3, waveSize: 2)

@@ -6,7 +6,7 @@ import Planning
 import Rollout
 import TestSupport
 
-/// A campaign of one node a wave on fakes, in which no time passes.
+/// A run with one node per wave, on fakes. The clock does not advance by itself.
 struct RunExecutorFixture {
     let control: FakeControl
     let shell: FakeShell
@@ -42,19 +42,19 @@ struct RunExecutorFixture {
     }
 }
 
-/// A cluster that does what it is told and shows it at once.
+/// A fake cluster that applies each request immediately and sends the change to its watchers.
 actor FakeControl: ClusterMaintenanceAPI {
     private var cluster: Cluster
     private var watchers: [AsyncThrowingStream<ClusterWatchEvent, any Error>.Continuation] = []
     var leaseHolder: String?
     private(set) var writes: [String] = []
-    /// Nodes that were closed once they were empty.
+    /// The nodes that were closed for maintenance after their drain.
     private(set) var vacated: [String] = []
-    /// Nodes on which no mark can be set.
+    /// The nodes on which setting the steering taint fails.
     private let unmarkable: Set<String>
-    /// What every eviction is answered with; nil where pods go.
+    /// The response to every eviction. Nil if evictions succeed.
     private let refusal: EvictionOutcome?
-    /// Told once somebody waits for nodes that were given back and never take pods again; nil where none does so.
+    /// If set, uncordoned nodes never return to service, and this stream is notified when the run waits for them.
     private let waits: AsyncStream<Void>.Continuation?
 
     init(
@@ -114,7 +114,8 @@ actor FakeControl: ClusterMaintenanceAPI {
     func removeSteeringTaint(node: String) { writes.append("unmark \(node)") }
 
     func evict(pod: PodID, uid: String) -> EvictionOutcome {
-        // As the API server: a request for a pod that has gone meanwhile does nothing to the next one of its name.
+        // Like the API server, ignore an eviction whose UID is outdated. The new pod with the same name is not
+        // affected.
         guard var successor = cluster.pod(pod), successor.uid == uid else { return .gone }
         if let refusal { return refusal }
         writes.append("evict \(pod)")
@@ -152,11 +153,11 @@ actor FakeControl: ClusterMaintenanceAPI {
     }
 }
 
-/// Machines whose steps end as the test says.
+/// Fake machines whose steps end with the outcome that the test chooses.
 actor FakeShell: NodeShell {
     private let outcome: StepReport.Outcome
     private(set) var performed: [String] = []
-    /// The machine on which a step never ends by itself.
+    /// The node on which a step never ends by itself.
     private let stuck: String?
     private let endsWhenTold: Bool
     private let hanging = AsyncStream.makeStream(of: Void.self)
@@ -172,7 +173,7 @@ actor FakeShell: NodeShell {
         (self.outcome, self.stuck, self.endsWhenTold, self.beforeScript) = (outcome, stuck, endsWhenTold, beforeScript)
     }
 
-    /// Returns once the step hangs.
+    /// Waits until the step hangs.
     func waitUntilHanging() async { for await _ in hanging.stream { return } }
 
     func release() { outcomes.continuation.yield(.done) }
@@ -209,7 +210,7 @@ actor FakeShell: NodeShell {
     }
 }
 
-/// A journal in memory, with intents and events in one list.
+/// An in-memory journal that keeps intents and events in one list.
 actor FakeJournal: RunJournal {
     private var recorded: [RecordedEvent]
     private var lines: [String] = []
@@ -230,7 +231,7 @@ actor FakeJournal: RunJournal {
     func samples(of run: String) -> [RunHealthSample] { [] }
     var events: [RunEvent] { recorded.map(\.event) }
 
-    /// Whether there is a line for each of these beginnings, and their first ones come in this order.
+    /// True if each prefix matches a line, and the first matches are in this order.
     func hasInOrder(_ prefixes: String...) -> Bool {
         let indices = prefixes.compactMap { prefix in lines.firstIndex { $0.hasPrefix(prefix) } }
         return indices.count == prefixes.count && indices == indices.sorted()

@@ -6,9 +6,9 @@ import Support
 import Synchronization
 import Testing
 
-/// What a run asks before it goes on: gates, and the members of the cluster's store.
+/// Tests the checks that a run makes before it continues: gates and the etcd quorum.
 struct GateTests {
-    /// Gates whose state the test sets, by the number of the look.
+    /// Fake gates whose state depends on how many times they were checked.
     private final class ScriptedGates: GateChecker {
         let checkCount = Mutex(0)
         let isOpen: @Sendable (Int) -> Bool
@@ -61,7 +61,7 @@ struct GateTests {
     @Test func `a gate must stay open without interruption for its stable time`() throws {
         let gates = ScriptedGates { $0 != 3 }
         try makeSimulation(GateNames(start: ["errors"]), gates, stable: .seconds(20)).finish()
-        // Two looks, the closed one, and then every five seconds for twenty.
+        // Two open checks, one closed check, then a check every 5 seconds for 20 seconds.
         #expect(gates.checkCount.withLock { $0 } == 8)
     }
 
@@ -72,7 +72,7 @@ struct GateTests {
         }
     }
 
-    /// A member that is down until a moment, and keeps the first node in service.
+    /// An etcd member that is down until a fixed time. Until then, the first node must stay in service.
     private struct TemporarilyDownEtcdMember: QuorumChecker {
         let until = RunSimulation.start + .seconds(400)
         var time: any WallClock

@@ -5,7 +5,7 @@ import Testing
 @testable import Execution
 
 struct HealthSamplerTests {
-    /// That the cluster is silent shows only after a while.
+    /// A lost watch is detected only after a delay.
     @Test func `a watch gap starts at the last response, and does not override later samples`() {
         let (web, cart) = (Pod.only(of: "web", on: "a"), Pod.only(of: "cart", on: "a"))
         func at(_ seconds: Int64) -> Instant { Instant(milliseconds: seconds * 1000) }

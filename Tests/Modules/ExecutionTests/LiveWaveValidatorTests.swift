@@ -5,11 +5,12 @@ import Rollout
 import TestSupport
 import Testing
 
-/// Who may start beside nodes that are out, on the cluster as it is.
+/// Tests which nodes may start while other nodes are out of service, based on the live cluster.
 struct LiveWaveValidatorTests {
     private static let target = Version(major: 1, minor: 36, patch: 2)
 
-    /// Nodes `n-1`, `n-2`, …, each with the pod of a workload of its own that asks for so many millicores of 4,000.
+    /// Returns nodes `n-1`, `n-2`, … with 4,000 millicores each. Each runs one single-replica pod that requests the
+    /// given millicores.
     private func cluster(_ loads: [Int64]) -> Cluster {
         let names = loads.indices.map { "n-\($0 + 1)" }
         var pods = names.map { Pod.only(of: "of-\($0)", on: $0) }
@@ -17,7 +18,7 @@ struct LiveWaveValidatorTests {
         return Cluster(names.map(Node.small), singles: pods)
     }
 
-    /// Of nodes with these loads, where three may be out.
+    /// Returns the nodes that may start early, given these loads and a limit of three nodes out of service.
     private func guests(_ next: [String], beside out: [String] = [], ahead: Int? = nil, loads: [Int64]) -> [String] {
         let (policy, campaign) = (MaintenancePolicy(maxOut: .count(3)), PlanRequest(purpose: .maintenance))
         let extra = ahead.map(CountOrPercent.count)
@@ -41,7 +42,7 @@ struct LiveWaveValidatorTests {
 
     @Test func `nodes start together if all their pods fit, and fewer start if capacity is short`() {
         #expect(guests(["n-1", "n-2"], loads: [1000, 1000, 1000, 1000]) == ["n-1", "n-2"])
-        // One more pod has a place on each of the last two.
+        // Each of the last two nodes has free capacity for one more pod.
         #expect(guests(["n-1", "n-2"], loads: [1000, 1000, 3000, 3000]) == ["n-1", "n-2"])
         #expect(guests(["n-1", "n-2", "n-3"], loads: [1000, 1000, 3000, 3000]).count < 3)
     }
@@ -90,7 +91,7 @@ struct LiveWaveValidatorTests {
         return node
     }
 
-    /// The plan has judged it together with the steps for the nodes, which deal with it.
+    /// The planner has already checked the version notes, together with the playbook steps that handle them.
     @Test func `validating a wave does not check the version notes again`() {
         var cluster = Cluster(nodes: [node("cp", at: "1.36.3"), node("w-1", at: "1.34.2")])
         cluster.upgradeCheckData.isKubeadm = true
@@ -110,9 +111,9 @@ struct LiveWaveValidatorTests {
         #expect(verdict == .safe())
     }
 
-    /// What becomes of the wave of `n-2`, the second of three workers, which a colleague has cordoned or which is down.
+    /// Validates the wave of `n-2`, the second of three workers. That node is down or externally cordoned.
     ///
-    /// - Parameter old: the versions of the workers, and of the only API server.
+    /// - Parameter old: the version of the workers, and the version of the only API server.
     private func verdict(
         at old: (String, String),
         to next: Version,
@@ -142,7 +143,7 @@ struct LiveWaveValidatorTests {
     }
 
     @Test func `the run waits for a worker that the next control-plane version would leave too far behind`() {
-        // A kubelet at 1.32 may serve under an API server at 1.35, and not at 1.36.
+        // A 1.32 kubelet is supported by a 1.35 API server, but not by 1.36.
         let rest = ["n-2", "n-3", "cp", "n-1", "n-2", "n-3"]
         let verdict = verdict(at: ("1.32.9", "1.35.4"), to: Version(major: 1, minor: 35), rest, isDown: false)
         let reason = if case .blocked(let reason, _) = verdict { reason } else { "\(verdict)" }

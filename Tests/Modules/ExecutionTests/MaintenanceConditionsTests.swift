@@ -5,9 +5,9 @@ import Testing
 
 @testable import Execution
 
-/// What the nodes of a run show of it, event by event.
+/// Tests the node conditions that a run sets after each event.
 struct MaintenanceConditionsTests {
-    /// A run's signs beside its state.
+    /// A run's state together with its node conditions.
     private struct RunWithConditions {
         private let now = Instant(milliseconds: 1_800_000_000_000)
         private var rollout: RunStateMachine
@@ -23,7 +23,7 @@ struct MaintenanceConditionsTests {
             signs.begin(with: Cluster(nodes: nodes))
         }
 
-        /// The signs that change by these events, by node.
+        /// Applies the events, and returns the changed conditions, indexed by node.
         mutating func show(_ events: [RunEvent]) -> [String: [String]] {
             var shown: [String: [String]] = [:]
             for event in events {

@@ -3,30 +3,30 @@ import Execution
 import Rollout
 import Testing
 
-/// Maintenance windows by the clocks of real zones, their spring and autumn nights among them.
+/// Tests maintenance windows in real time zones, including daylight saving changes.
 struct MaintenanceWindowTests {
-    /// When something of so many minutes may start, from a moment on; both moments are in UTC.
+    /// The earliest `start` after `now` for work that takes `minutes`. Both times are in UTC.
     typealias WindowExample = (zone: String, days: Set<Int>, hours: String, minutes: Int, now: String, start: String?)
 
     static let everyDay = Set(0...6)
     static let rows: [WindowExample] = [
-        // Seoul has no summer time: Saturday 01:00 there is Friday 16:00 UTC.
+        // Seoul has no daylight saving time: Saturday 01:00 there is Friday 16:00 UTC.
         ("Asia/Seoul", [6], "01:00-05:00", 60, now: "2026-11-25T14:00", start: "2026-11-27T16:00"),
         ("Asia/Seoul", [6], "01:00-05:00", 60, now: "2026-11-27T18:00", start: "2026-11-27T18:00"),
-        // Too late for an hour, so the Saturday after.
+        // Less than an hour is left, so the work starts on the next Saturday.
         ("Asia/Seoul", [6], "01:00-05:00", 60, now: "2026-11-27T19:30", start: "2026-12-04T16:00"),
         ("Asia/Seoul", [6], "01:00-05:00", 300, now: "2026-11-27T19:30", start: nil),
-        // Across midnight: the day is the one on which it opens.
+        // A window that crosses midnight belongs to the day on which it opens.
         ("UTC", [5], "22:00-04:00", 60, now: "2026-11-28T02:00", start: "2026-11-28T02:00"),
         ("UTC", [5], "22:00-04:00", 60, now: "2026-11-29T02:00", start: "2026-12-04T22:00"),
         // Berlin, spring: 02:00 to 03:00 never comes on 2027-03-28, so 02:30 is 03:00, which is 01:00 UTC.
         ("Europe/Berlin", [0], "02:30-05:00", 60, now: "2027-03-27T20:00", start: "2027-03-28T01:00"),
-        // From 01:30 to 03:30 are only 60 minutes in that night.
+        // In that night, only 60 minutes pass between 01:30 and 03:30.
         ("Europe/Berlin", [0], "01:30-03:30", 60, now: "2027-03-27T20:00", start: "2027-03-28T00:30"),
         ("Europe/Berlin", [0], "01:30-03:30", 61, now: "2027-03-27T20:00", start: "2027-04-03T23:30"),
         // Berlin, autumn: 02:30 comes twice on 2026-10-25; the window opens at the second, 01:30 UTC.
         ("Europe/Berlin", [0], "02:30-05:00", 60, now: "2026-10-24T20:00", start: "2026-10-25T01:30"),
-        // And closes at the first: 01:00 to 02:30 is 90 minutes, not 150.
+        // A window closes at the first 02:30, so 01:00 to 02:30 is 90 minutes, not 150.
         ("Europe/Berlin", [0], "01:00-02:30", 90, now: "2026-10-24T20:00", start: "2026-10-24T23:00"),
         ("Europe/Berlin", [0], "01:00-02:30", 91, now: "2026-10-24T20:00", start: nil),
         // New York, before and after its clocks go back on 2026-11-01.
@@ -36,7 +36,7 @@ struct MaintenanceWindowTests {
         ("Australia/Lord_Howe", [0], "02:15-03:00", 30, now: "2026-10-03T10:00", start: "2026-10-03T15:30"),
         ("Asia/Kathmandu", everyDay, "01:00-02:00", 60, now: "2026-11-25T12:00", start: "2026-11-25T19:15"),
         ("America/St_Johns", everyDay, "01:00-02:00", 60, now: "2026-11-25T12:00", start: "2026-11-26T04:30"),
-        // The whole day, and days that touch count as one.
+        // Adjacent whole-day windows count as one window.
         ("UTC", everyDay, "00:00-00:00", 600, now: "2026-11-25T23:00", start: "2026-11-25T23:00"),
     ]
 
@@ -101,7 +101,7 @@ struct MaintenanceWindowTests {
     @Test func `between windows, a run releases the Lease, and waits if another user holds it`() throws {
         var voyage = RunSimulation(seed: 5, workers: 4, apps: 3)
         voyage.setWindows(daily: 60..<150, maintenanceSeconds: 5100)
-        // A colleague comes ten minutes before the first window, which opens at 01:00, and stays for half an hour.
+        // Another user takes the Lease ten minutes before the first window opens at 01:00, and holds it for 30 minutes.
         let opens = try instant("2027-01-16T01:00")
         voyage.change {
             $0.schedule(.colleagueAtWork(.seconds(1800)), after: opens.since(RunSimulation.start) - .seconds(600))
@@ -120,7 +120,8 @@ struct MaintenanceWindowTests {
         voyage.setClock(by: .seconds(-3 * 3600))
         let later = try voyage.finish().state.journal.dropFirst(known)
         let begun = later.filter { $0.event?.isAdmission == true }.map(\.at)
-        // It is about 05:00, and the window opens two and a half hours later. The record's time goes on from 08:00.
+        // The clock now shows about 05:00, and the window opens 2.5 hours later. Journal timestamps continue from
+        // 08:00.
         #expect(!begun.isEmpty && begun.allSatisfy { $0 > RunSimulation.start + .seconds(2 * 3600) }, "\(begun)")
         #expect(later.contains { $0.event?.whyHeld?.hasSuffix("opens at Fri 2027-01-15 07:30 UTC") == true })
     }
@@ -134,7 +135,7 @@ struct MaintenanceWindowTests {
 
     // MARK: Nodes that are out when a window closes
 
-    /// An opening of an hour from 08:00 on, and one from 10:00 on; the first step takes 90 minutes on the first node.
+    /// Returns a run with one-hour windows at 08:00 and 10:00. On the first node, the first step takes 90 minutes.
     private func overrunning(_ policy: WindowClosePolicy) -> RunSimulation {
         var voyage = RunSimulation(seed: 6, workers: 4, apps: 3, waveSize: 2)
         voyage.setWindows(daily: 480..<540, 600..<660, maintenanceSeconds: 1200)
@@ -164,7 +165,7 @@ struct MaintenanceWindowTests {
         var voyage = overrunning(.pause)
         voyage.outline.waves.removeLast()
         voyage.outline.timeouts.drain = .seconds(86_400)
-        // A budget that lets nobody go holds the drain up until long after the closing.
+        // PDBs that allow no eviction block the drain until long after the window closes.
         for app in voyage.state.apps {
             voyage.change { $0.schedule(.tightened(app: app)) }
             voyage.change { $0.schedule(.loosened(app: app), after: .seconds(7200)) }

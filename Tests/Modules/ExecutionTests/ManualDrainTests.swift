@@ -6,7 +6,7 @@ import Rollout
 import TestSupport
 import Testing
 
-/// A node that somebody empties by hand.
+/// Tests the manual drain of one node.
 struct ManualDrainTests {
     private let start = Instant(milliseconds: 0)
 
@@ -49,7 +49,7 @@ struct ManualDrainTests {
 
     @Test func `a drain that first has to wait for a PDB is recorded with its node`() throws {
         var plan = plan
-        // So the planner leaves it while the budget lets no pod go.
+        // The planner returns no waves while the PDB allows no eviction.
         plan.waves = []
         #expect(try LoadedPlan(of: record(plan)).plan.nodes == ["a"])
     }

@@ -2,9 +2,9 @@ import Execution
 import TestSupport
 import Testing
 
-/// Messages to others, and what becomes of them when nobody takes them.
+/// Tests outgoing messages when their receiver hangs.
 struct MessageOutboxTests {
-    /// Until the task is cancelled.
+    /// Blocks until the task is cancelled.
     private static func hang() async {
         let (forever, end) = AsyncStream.makeStream(of: Void.self)
         for await _ in forever {}

@@ -2,7 +2,7 @@ import Execution
 import Rollout
 import Testing
 
-/// What `status` and the board say of a node.
+/// Tests the status text of a node in `status` and in the progress table.
 struct NodeStatusTextTests {
     private func statusText(_ node: String, _ waves: [[String]], _ events: [RunEvent]) -> String {
         let rollout = RunStateMachine(RunSpec(waves, steps: ["patch", "restart"]), after: events)

@@ -5,9 +5,9 @@ import Rollout
 import TestSupport
 import Testing
 
-/// What lies in the cluster for another machine says as much as the journal, and stays small.
+/// Tests that the run state stored in the cluster for a takeover is equivalent to the journal, and stays small.
 struct RunCheckpointTests {
-    /// As it lies in the cluster after these events.
+    /// Returns the state as it is stored in the cluster after these events.
     private static func kept(_ events: [RecordedEvent], of outline: RunSpec) throws -> SharedRunState {
         var (rollout, digest) = (RunStateMachine(outline), RunCheckpoint())
         for entry in events {
@@ -26,7 +26,7 @@ struct RunCheckpointTests {
         return rollout
     }
 
-    /// The first releases wrote the four bytes of its digest without leading zeros.
+    /// The first releases wrote the four hash bytes of the holder name without leading zeros.
     @Test(arguments: [
         ("root@vm d5f5b074", "root@vm d5f5b074", true), ("root@vm 5f5074", "root@vm 05f50704", false),
         ("root@vm 5f574", "root@vm 05f50704", true), ("root@vm 0a01", "root@vm 000a0001", true),
@@ -60,7 +60,7 @@ struct RunCheckpointTests {
             let whole = Self.fold(events, voyage.outline)
             let taken = Self.fold(kept.replayEvents, voyage.outline)
             Self.expect(taken, toBeAs: whole, "seed \(seed), attempt \(attempt)")
-            // And once more, as the machine that took over keeps it in its turn.
+            // Store and restore once more, as the new holder would.
             let again = try Self.kept(kept.replayEvents, of: voyage.outline)
             Self.expect(Self.fold(again.replayEvents, voyage.outline), toBeAs: whole, "again, seed \(seed), \(attempt)")
             attempts += 1
@@ -150,7 +150,7 @@ struct RunCheckpointTests {
                 add(.verified(node: node))
                 add(.uncordoned(node: node))
             }
-            // The first, the last, and some between.
+            // Measure only every sixth wave.
             if index % 6 == 0 {
                 let state = SharedRunState(run: .first, holder: "a", user: "ops@laptop", savedAt: now)
                 let text = try state.withWaves(of: rollout, planned: outline.waves).withCheckpoint(digest).text()
@@ -158,7 +158,7 @@ struct RunCheckpointTests {
             }
             add(.waveFinished(wave: index + 1))
         }
-        // A plan of as many nodes has its place beside it: a ConfigMap takes 1 MiB.
+        // A ConfigMap holds 1 MiB, and the plan for these nodes must fit in too.
         #expect(largest < 750_000, "\(largest) bytes")
     }
 }

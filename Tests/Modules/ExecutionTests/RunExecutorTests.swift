@@ -7,7 +7,7 @@ import Synchronization
 import TestSupport
 import Testing
 
-/// One process on fakes: what it writes to the cluster and to its journal, and in which order.
+/// Runs one process against fakes, and checks what it writes to the cluster and the journal, and in which order.
 struct RunExecutorTests {
     private let emptied: [RunEvent] = [.firstWave, .cordoned(node: "a"), .drained(node: "a")]
     private let withPod = Cluster(nodes: [.small("a"), .small("b")], pods: [.only(of: "web", on: "a")])
@@ -144,7 +144,7 @@ struct RunExecutorTests {
         #expect(await rig.control.writes.last == "release")
     }
 
-    /// One replica stands on a node that stays in service, the other beside the primary.
+    /// One replica runs on a node that stays in service. The other runs on the primary's node.
     @Test func `only the primary is switched over, once, before its eviction`() async throws {
         let workload = WorkloadID(kind: "StatefulSet", namespace: "data", name: "pg")
         let owner = OwnerReference(kind: "StatefulSet", name: "pg")
@@ -208,7 +208,7 @@ struct RunExecutorTests {
         return rig
     }
 
-    /// Also after a process that was killed amid marking.
+    /// The second case simulates a process that was killed while it set the taints.
     @Test(arguments: [[], [RunEvent.steering(nodes: ["b", "c"])]])
     func `steering taints are set before the first cordon, and removed before their node's cordon`(
         past: [RunEvent]

@@ -5,9 +5,9 @@ import Rollout
 import TestSupport
 import Testing
 
-/// The eager pace: nobody waits for a straggler, and every limit holds all the same.
+/// Tests the eager pace: nodes do not wait for a slow node, and all limits still hold.
 struct RunPaceTests {
-    /// Lets so many nodes be out at once, whatever runs on them.
+    /// Allows `maxOut` nodes to be out of service at once, regardless of their pods.
     private struct MaxOutValidator: WaveValidator {
         var maxOut: Int
 
@@ -25,7 +25,7 @@ struct RunPaceTests {
         }
     }
 
-    /// Twelve nodes, two at a time, the first of which takes two hours and the others a minute and a half.
+    /// Returns a run of twelve nodes, two at a time. The first node takes two hours, and each other node 90 seconds.
     private func makeSimulation(_ change: (inout RunSimulation) -> Void = { _ in }) -> RunSimulation {
         var simulation = RunSimulation(seed: 4, workers: 12, apps: 4, waveSize: 2)
         (simulation.outline.pace, simulation.validator) = (.eager, MaxOutValidator(maxOut: 2))
@@ -41,7 +41,8 @@ struct RunPaceTests {
         #expect(waves.state.maxOut == 2 && eager.state.maxOut == 2)
         let back = try #require(eager.events.lastIndex(of: .uncordoned(node: "n001")))
         #expect(eager.events[back...].allSatisfy { !$0.isCordon }, "they waited for the straggler")
-        // The straggler alone decides how long it takes; with waves, five of them come on top.
+        // With the eager pace, only the slow node determines the duration. With the wave pace, five more waves follow
+        // it.
         let (late, early) = (try #require(waves.state.journal.last).at, try #require(eager.state.journal.last).at)
         #expect(early < RunSimulation.start + .seconds(7200 + 240) && late > early + .seconds(200))
     }
@@ -78,7 +79,7 @@ struct RunPaceTests {
         let simulation = makeSimulation { $0.outline.timeouts.nodeReady = .seconds(300) }
         simulation.change { $0.faults.neverReady = 100 }
         #expect(try simulation.runProcess()?.whyHalted?.contains("not Ready") == true)
-        // What was being serviced ended, nothing new began.
+        // The nodes in maintenance finished, and no new node started.
         #expect(simulation.state.maxOut == 2)
     }
 
@@ -91,7 +92,7 @@ struct RunPaceTests {
     }
 
     @Test func `no node starts early outside the maintenance windows`() throws {
-        // Voyages begin at 08:00 UTC.
+        // Simulated runs start at 08:00 UTC.
         let simulation = try makeSimulation { $0.setWindows(daily: 480..<490, maintenanceSeconds: 240) }.finish()
         for moment in simulation.moments(of: { if case .joined = $0 { true } else { $0.isAdmission } }) {
             #expect(simulation.outline.windows.start(for: .seconds(300), from: moment) == moment)

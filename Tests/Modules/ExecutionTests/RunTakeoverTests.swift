@@ -6,9 +6,9 @@ import Synchronization
 import TestSupport
 import Testing
 
-/// Machine A dies and its disk is lost; B goes on from what lies in the cluster; A comes back.
+/// Machine A crashes and loses its disk. Machine B continues from the state in the cluster. Then A comes back.
 struct RunTakeoverTests {
-    /// - Parameter copyFails: the seconds in which the run's copy cannot be written.
+    /// - Parameter copyFails: the seconds in which the shared run state cannot be written.
     private func makeSimulation(copyFails: ClosedRange<Int>? = nil) -> RunSimulation {
         var voyage = RunSimulation(seed: 3, workers: 3, apps: 3, waveSize: 2)
         voyage.storesStateInCluster = true
@@ -16,7 +16,7 @@ struct RunTakeoverTests {
         return voyage
     }
 
-    /// The name of the error's case with which a process of A ends.
+    /// Runs a process on A, and returns the case name of the error that ends it.
     private func end(
         of voyage: RunSimulation,
         meddling: @escaping (inout SimulatedWorld, Instant) -> Void = { _, _ in }
@@ -25,7 +25,7 @@ struct RunTakeoverTests {
         return error.flatMap { Mirror(reflecting: $0).children.first?.label }
     }
 
-    /// A comes back with this disk, and stops for one of these reasons before any write.
+    /// Restarts A with this disk, and expects that it stops for one of these reasons before any write.
     private func expectStop(
         of voyage: RunSimulation,
         with disk: [JournalLine],
@@ -58,7 +58,7 @@ struct RunTakeoverTests {
         let voyage = try makeSimulation().crash(at: crashPoint)
         let disk = voyage.state.journal
         #expect(try voyage.fetchJournal())
-        // B takes over, and is killed amid its work.
+        // B takes over, and crashes during the run.
         #expect(try voyage.runProcess(dyingAt: voyage.crashPoints + 60, holder: "b", takesOver: true) == nil)
         let diskOfB = voyage.state.journal
         expectStop(of: voyage, with: disk, by: ["leaseHeld", "takenOver"], "while B is at work")
@@ -72,7 +72,7 @@ struct RunTakeoverTests {
     func `a moved state folder resumes at its new path, and a copy at the old path does not`(crashPoint: Int) throws {
         let voyage = makeSimulation()
         voyage.change { $0.term = "record/1" }
-        /// The disk of a process that died, once its lease has run out.
+        /// Crashes a process, lets its Lease expire, and returns its journal.
         func disk(of holder: String, dyingAt crashPoint: Int) throws -> [JournalLine] {
             #expect(try voyage.runProcess(dyingAt: crashPoint, holder: holder) == nil)
             voyage.setClock(by: .seconds(60))
@@ -97,7 +97,7 @@ struct RunTakeoverTests {
         try voyage.finish(holder: "b", takesOver: true)
     }
 
-    /// A cloned machine has the same name.
+    /// The case "a" is a cloned machine, which has the same name.
     @Test(arguments: ["b", "a"])
     func `a machine that missed a takeover stops at its next write of the shared state`(other: String) throws {
         let reason = end(of: try makeSimulation().crash(at: 100)) { state, now in
@@ -168,7 +168,7 @@ struct RunTakeoverTests {
 }
 
 extension SimulatedWorld {
-    /// Somebody else writes the run's copy, once.
+    /// Overwrites the shared run state once, as another machine would.
     fileprivate mutating func overwriteCopy(_ change: (inout SharedRunState) -> Void) {
         guard let old = stored, old.version != "b", var copy = try? SharedRunState(text: old.text) else { return }
         change(&copy)

@@ -4,9 +4,9 @@ import Synchronization
 import TestSupport
 import Testing
 
-/// Machines that both believe to have the run.
+/// Tests machines that each believe that they own the run.
 ///
-/// `EVENKEEL_SEED` plays one night alone.
+/// Set `EVENKEEL_SEED` to run only that seed.
 struct SplitBrainTests {
     private static let seeds: ClosedRange<UInt64> = {
         let requested = ProcessInfo.processInfo.environment["EVENKEEL_SEED"].flatMap { UInt64($0) }

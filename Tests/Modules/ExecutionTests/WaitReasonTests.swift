@@ -5,18 +5,18 @@ import Synchronization
 import TestSupport
 import Testing
 
-/// Whatever a run waits for has a name, in its log and in what `status` reads.
+/// Tests that every wait of a run has a reason in the log and in `status`.
 struct WaitReasonTests {
-    /// What somebody sees of a run who looks on.
+    /// Follows the updates of a run and collects the waits that have no visible reason.
     private struct WaitObserver {
         var last = RunSimulation.start
-        /// Since when nothing has happened: what the log has said meanwhile, and what stands in the status.
+        /// The subjects of the waits that were logged since the last progress.
         var logged: Set<String> = []
         var standing: RunStatus?
         var unexplainedWaits: [String] = []
         var waits = 0
 
-        /// Nothing was to be seen for longer than this without a reason.
+        /// A pause that is longer than this must have a visible reason.
         static let maxUnexplainedPause: Duration = .seconds(10)
 
         mutating func take(_ news: RunUpdate) {
@@ -25,7 +25,7 @@ struct WaitReasonTests {
                 if case .held = event { return }
                 checkPause(at: instant, before: event)
                 last = instant
-                // A pod more or less that has left does not end its node's wait.
+                // An event about a single pod does not end the wait of its node.
                 if event.isEvictionEvent { return }
                 if let node = event.node { logged.remove("node \(node)") } else { logged = [] }
             case .waiting(let wait, _):

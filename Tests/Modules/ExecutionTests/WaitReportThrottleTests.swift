@@ -3,7 +3,7 @@ import Testing
 
 @testable import Execution
 
-/// When a run that waits says so again.
+/// Tests how often a run reports what it is waiting for.
 struct WaitReportThrottleTests {
     private let start = Instant(milliseconds: 0)
     private let spent = RunWaitReason.unproven(wave: 1, reason: "web is spent", until: nil)

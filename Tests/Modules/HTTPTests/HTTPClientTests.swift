@@ -13,7 +13,7 @@ struct HTTPClientTests {
         HTTPRequest(.GET, url, timeout: limit)
     }
 
-    /// Serves one answer to every request.
+    /// Serves the same response to every request.
     private func serve(_ steps: [TestWebServer.ResponseStep], _ body: (TestWebServer) async throws -> Void) async throws
     {
         try await TestWebServer.serve({ _ in steps }, body)
@@ -54,7 +54,7 @@ struct HTTPClientTests {
         let pieces = ["on", "e\n\ntwo\nth", "ree\n", "four"].map { TestWebServer.ResponseStep.bytes(Array($0.utf8)) }
         try await serve([.head(200)] + pieces) { (web) async throws in
             var lines: [String] = []
-            // The answer never ends.
+            // The response never ends.
             try await HTTPClient().stream(Self.get(web.url)) { head, body in
                 #expect(head.status == 200)
                 try await body.eachLine { line in
@@ -93,7 +93,7 @@ struct HTTPClientTests {
                 _ = try await HTTPClient(HTTPOptions(usesFreshConnections: true)).exchange(Self.get(web.url))
             }
             #expect(Set(web.requests.map(\.connection)).count == 3)
-            // Other tests may crowd a kept connection out, but not each time.
+            // Other tests may push an idle connection out of the cache, so try several times.
             for _ in 0..<50 {
                 for _ in 0..<2 { _ = try await HTTPClient().exchange(Self.get(web.url)) }
                 if Set(web.requests.suffix(2).map(\.connection)).count == 1 { return }
@@ -130,7 +130,7 @@ struct HTTPClientTests {
     @Test func `a closed port, an unknown host and an invalid URL give different errors`() async throws {
         let closed = try await TestWebServer.serve { $0.url }
         #expect(await expectError(Self.get(closed)) == .notConnected(code: ECONNREFUSED))
-        // A label of 64 letters fits into no question, so that no name server is asked.
+        // A DNS label of 64 letters is too long for a query, so no name server is contacted.
         #expect(await expectError(Self.get("http://\(String(repeating: "a", count: 64)).invalid/")) == .unknownHost)
         for text in ["", "host:80", "ftp://host/", "http://"] {
             #expect(await expectError(Self.get(text)) == .badURL(text))
@@ -170,10 +170,10 @@ struct HTTPClientTests {
             let tasks = paths.map { path in Task { try await client.exchange(Self.get("http://docker\(path)")) } }
             for turn in 1...5 {
                 while web.requests.count < min(turn + 1, 5) { await Task.yield() }
-                // By the end of another exchange, the thread has looked at all of them.
+                // After another exchange has ended, the curl thread has seen all waiting requests.
                 _ = await expectError(Self.get("http://docker/"), HTTPOptions(socket: path + "-none"))
                 #expect(web.requests.count == min(turn + 1, 5))
-                // Tasks start in any order: one that is still waiting would make room for nobody.
+                // Tasks start in any order. Cancel one that was served, because a waiting task frees no slot.
                 let served = web.requests[turn - 1].path
                 tasks[try #require(paths.firstIndex(of: served))].cancel()
             }

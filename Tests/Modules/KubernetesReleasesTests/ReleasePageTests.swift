@@ -4,7 +4,7 @@ import KubernetesReleases
 import TestSupport
 import Testing
 
-/// The page about releases is made from the tables that the program reads. `EVENKEEL_RECORD=1` writes it.
+/// Checks that `docs/releases.md` matches the program's release tables. `EVENKEEL_RECORD=1` regenerates the page.
 struct ReleasePageTests {
     @Test func `the releases page matches the release tables`() throws {
         let page = Project.file("docs/releases.md")

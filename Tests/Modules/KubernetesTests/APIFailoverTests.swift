@@ -5,9 +5,9 @@ import Testing
 
 @testable import Kubernetes
 
-/// Several ways to one cluster, and ways that lead through another machine.
+/// Tests several routes to one cluster, and routes through another machine.
 struct APIFailoverTests {
-    /// A way through a machine that can break.
+    /// A route through another machine, which the test can break.
     private final class FakeTunnelRoute: APIRoute, APIConnection {
         let config: Kubeconfig
         let address: APIAddress?
@@ -34,9 +34,9 @@ struct APIFailoverTests {
 
     private static let lease = "GET /apis/coordination.k8s.io/v1/namespaces/kube-system/leases/evenkeel"
 
-    /// Connects, uses the client and closes it.
+    /// Connects, calls `body` with the client, and closes the client.
     ///
-    /// - Returns: why ways were passed over.
+    /// - Returns: the reasons why routes were skipped.
     @discardableResult
     private func use(
         _ routes: [any APIRoute],
@@ -81,7 +81,7 @@ struct APIFailoverTests {
     }
 
     @Test func `if a server goes down, the request is sent to another server`() async throws {
-        // No connection outlives its answer, so that the server is gone once it does not listen any more.
+        // Close the connection after each response, so that the server is gone when it stops listening.
         let brief = try StubAPIServer.defaultResponses().mapValues { answers in
             answers.map { StubResponse(headers: $0.headers + [("Connection", "close")], body: $0.body) }
         }
@@ -111,7 +111,7 @@ struct APIFailoverTests {
             let gate = FakeTunnelRoute(api.kubeconfig)
             try await use([gate]) { client in
                 gate.state.withLock { $0.isBroken = true }
-                // The connection that stood is lost with the way.
+                // The existing connection is lost together with the route.
                 await client.transport.markFailed(try await client.transport.currentClient())
                 _ = try await client.lock()
             }
@@ -136,8 +136,8 @@ struct APIFailoverTests {
         }
     }
 
-    /// The server in the kubeconfig (nil for the address that is dialled), its tls-server-name, whether the certificate
-    /// is for api.internal or for 127.0.0.1, and the name that it lacks.
+    /// Each case has the host in the kubeconfig (nil for the dialed address) and its `tls-server-name`. Then follow
+    /// whether the certificate is for api.internal instead of 127.0.0.1, and the name that the certificate lacks.
     private static let names: [(String?, String?, Bool, String?)] = [
         ("127.0.0.1", nil, false, nil), ("10.9.8.7", nil, false, "10.9.8.7"), (nil, nil, false, "127.0.0.2"),
         ("api.internal", nil, true, nil), ("other.internal", nil, true, "other.internal"),

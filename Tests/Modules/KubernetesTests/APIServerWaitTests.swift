@@ -6,7 +6,7 @@ import Testing
 
 @testable import Kubernetes
 
-/// A command that continues a run, while the API server is down or starting.
+/// Tests a command that resumes a run while the API server is down or starting.
 final class APIServerWaitTests: Sendable {
     private static let get = "GET /api/v1/nodes/n1"
     private static let node = StubResponse.json(object("n1"))
@@ -40,7 +40,7 @@ final class APIServerWaitTests: Sendable {
         return try result.get()
     }
 
-    /// The address of a server that has stopped.
+    /// Returns the kubeconfig of a server that has stopped.
     private func closed() async throws -> Kubeconfig { try await StubAPIServer.serve { $0.kubeconfig } }
 
     @Test(arguments: [StubResponse.unavailable, .timeout, .forbidden, .badToken])

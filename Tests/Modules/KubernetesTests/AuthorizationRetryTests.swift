@@ -5,7 +5,7 @@ import Testing
 
 @testable import Kubernetes
 
-/// Refusals that pass, and those that last.
+/// Tests temporary and permanent 401 and 403 responses.
 struct AuthorizationRetryTests {
     private static let get = "GET /api/v1/nodes/n1"
     private static let node = StubResponse.json(object("n1"))

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Kubernetes
 
-/// What is odd is read right, or refused in one line.
+/// Tests that unusual snapshots are read correctly or rejected with a one-line error.
 struct BadSnapshotTests {
     private static let node = #"{"kind":"Node","metadata":{"name":"n1"}}"#
     private static let noPods = #"{"kind":"PodList","items":[]}"#
@@ -15,7 +15,7 @@ struct BadSnapshotTests {
     }
     private static func budget(_ spec: String) -> String { object("b", kind: "PodDisruptionBudget", spec: spec) }
 
-    /// A snapshot of a node and these objects.
+    /// Reads a snapshot with one node and these objects.
     private func read(_ objects: String...) throws -> Cluster { try folder.snapshot(Self.node + objects.joined()) }
 
     private static let nonsense: [(String, String, String)] = [
@@ -182,6 +182,6 @@ struct BadSnapshotTests {
 }
 
 extension Cluster {
-    /// Without what is said of a whole snapshot, such as that these have no status.
+    /// The notes, without general remarks about the whole snapshot, such as a missing status.
     fileprivate var problems: [SnapshotWarning] { notes.filter { if case .remark = $0 { false } else { true } } }
 }

@@ -39,7 +39,7 @@ struct ConnectTests {
     }
 
     @Test func `a request goes through the proxy of the kubeconfig`() async throws {
-        // A plain proxy is asked for the whole URL; the stub answers as if it were the server.
+        // An HTTP proxy receives the full URL. The stub acts as both proxy and server.
         let call = try await StubAPIServer.connect { ($0.server, $0.proxy) = ("http://api.invalid:6443", $0.server) }
         #expect(call.api.requests.contains { $0.path.contains("api.invalid:6443") })
     }

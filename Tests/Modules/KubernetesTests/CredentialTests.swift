@@ -5,7 +5,7 @@ import Testing
 
 @testable import Kubernetes
 
-/// Ways to a token beyond the plain one.
+/// Tests token files, exec plugins and service accounts.
 struct CredentialTests {
     private static let get = "GET /api/v1/nodes/n1"
     private static let node = StubResponse.json(object("n1"))
@@ -23,7 +23,7 @@ struct CredentialTests {
         #expect(tokens == ["Bearer one", "Bearer one", "Bearer two", "Bearer two"])
     }
 
-    /// The tokens that the server saw when a node was read so often.
+    /// Reads a node `reads` times, and returns the tokens that the server received.
     private func tokens(_ plugin: CredentialPlugin, _ reads: Int, first: [StubResponse] = []) async throws -> [String] {
         let change: StubAPIServer.Change = { ($0.token, $0.plugin) = (nil, plugin) }
         let call = try await StubAPIServer.call([Self.get: first + [Self.node]], change: change) { client in

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Kubernetes
 
-/// Kinds that a cluster may or may not have.
+/// Tests reading the optional kinds of dynamic resource allocation.
 struct DeviceReadingTests {
     private let id = PodID(namespace: "a", name: "infer")
     private let pod = object(
@@ -32,7 +32,7 @@ struct DeviceReadingTests {
         #expect(try await StubAPIServer.call(script) { try await $0.snapshot() }.value.devices == all)
     }
 
-    /// A server that has the rules in an older version than the other kinds.
+    /// Reads from a server that serves DeviceTaintRules in an older API version than the other kinds.
     private func read(rules: StubResponse, isClaimed: Bool = true) async throws -> Cluster {
         let path = "GET /apis/resource.k8s.io"
         let versions = #"[{"groupVersion":"resource.k8s.io/v1"},{"groupVersion":"resource.k8s.io/v1beta2"}]"#

@@ -62,7 +62,7 @@ struct EvictionTests {
         #expect(try await evict(.recorded("eviction-\(name)")).value == outcome)
     }
 
-    /// As the server words it where more than 2,000 evictions wait for the controller.
+    /// The server sends this message when more than 2,000 evictions wait for the PDB controller.
     @Test func `a 403 for too many disrupted pods means a spent PDB, not a missing permission`() async throws {
         let message = "poddisruptionbudget.policy \"api\" is forbidden: DisruptedPods map too big"
         let answer = """
@@ -86,7 +86,8 @@ struct EvictionTests {
         #expect(try await evict(conflict, more: same).failure != "")
     }
 
-    /// A webhook chooses its code; an admission policy answers 422; one that is down makes the server answer 500.
+    /// A webhook chooses its own code, and an admission policy returns 422. If a webhook is down, the server returns
+    /// 500.
     @Test(arguments: [
         (400, "admission webhook \"db.example\" denied the request: switching over"),
         (403, "admission webhook \"db.example\" denied the request: switching over"),
@@ -124,7 +125,7 @@ struct EvictionTests {
     func `a 401 or 403 gives a one-line error with the fix`(name: String, line: String) async throws {
         let call = try await evict(.recorded(name))
         #expect(call.failure == "refused: SERVER: \(line)")
-        // The server knew this user a moment ago, so a 401 is the last word only after a minute.
+        // The server accepted this user a moment ago, so a 401 is retried for a minute.
         #expect((call.api.requests(Self.post).count == 1) == name.contains("403"))
     }
 

@@ -4,9 +4,10 @@ import Testing
 
 @testable import Kubernetes
 
-/// The reader against damaged, shuffled and made-up snapshots: a cluster or one named error, never a crash or a hang.
+/// Feeds damaged, shuffled and random snapshots to the reader. It must return a cluster or a known error, and never
+/// crash or hang.
 struct FuzzTests {
-    /// Objects of real snapshots, small enough to be damaged thousands of times.
+    /// Returns objects from real snapshots that are small enough for thousands of mutations.
     private static func seeds() throws -> [[UInt8]] {
         try ["nodes", "pods", "pdbs", "replicasets", "jobs", "deployments"].map { name in
             let data = try Data(
@@ -50,7 +51,7 @@ struct FuzzTests {
         }
     }
 
-    /// Whatever JSONSerialization takes for JSON, the scanner passes over to its end.
+    /// The scanner must skip to the end of every text that `JSONSerialization` accepts.
     @Test(arguments: 11...18 as ClosedRange<UInt64>)
     func `the scanner skips any valid JSON`(seed: UInt64) throws {
         var generator = JSONFuzzer(seed: seed)
@@ -84,12 +85,12 @@ struct FuzzTests {
                 let text = try? cursor.string()
                 return cursor.isAtEnd() ? text : nil
             }
-            // Control characters are let through here, and nowhere there.
+            // Our scanner accepts control characters in strings, but `JSONSerialization` does not.
             if theirs != nil || !bytes.contains(where: { $0 < 0x20 }) { #expect(ours == theirs, "\(bytes)") }
         }
     }
 
-    /// Errors must be the reader's own; all others, and traps, are findings.
+    /// Reads the bytes. Any error other than the reader's own errors fails the test.
     private static func read(_ bytes: [UInt8]) {
         do {
             var collector = ObjectCollector()

@@ -14,7 +14,7 @@ struct GzipTests {
     }
 
     @Test func `the output of the gzip program can be read`() throws {
-        // printf hello | gzip -n
+        // The output of `printf hello | gzip -n`.
         let hello = try #require(Data(base64Encoded: "H4sIAAAAAAAAA8tIzcnJBwCGphA2BQAAAA=="))
         #expect(try Gzip.decompress(Array(hello)) == Array("hello".utf8))
     }
@@ -27,7 +27,7 @@ struct GzipTests {
         for offset in packed.indices where offset > 9 {
             var changed = packed
             changed[offset] ^= 4
-            // A bit that only pads changes nothing.
+            // Flipping a padding bit changes nothing.
             if let text = try? Gzip.decompress(changed) {
                 #expect(text == Array(repeating: 65, count: 5000), "byte \(offset)")
             }

@@ -1,4 +1,5 @@
-// Which servers `NO_PROXY` takes from the proxy. Each answer is that of golang.org/x/net, package httpproxy.
+// Tests which servers `NO_PROXY` excludes from the proxy. The expected results are those of golang.org/x/net, package
+// httpproxy.
 import Foundation
 import Support
 import Testing

@@ -25,7 +25,7 @@ struct KubeconfigTests {
 
     private func load(_ text: String) throws -> Kubeconfig { try Kubeconfig.load(path: folder.write("config", text)) }
 
-    /// Why it cannot be loaded, without the name of its file.
+    /// Returns the load error without the file name.
     private func loadError(_ text: String, context: String? = nil) throws -> Substring {
         let path = try folder.write("config", text)
         let error = try #require(throws: KubeconfigError.self) { try Kubeconfig.load(path: path, context: context) }

@@ -19,7 +19,7 @@ struct KubernetesEventTests {
         at: Instant(milliseconds: 0)
     )
 
-    /// Announces it twice, and reads the second event.
+    /// Posts the event twice, and decodes the second request.
     private func announce(
         _ notice: NodeMaintenanceEvent,
         in namespace: String

@@ -6,7 +6,7 @@ import Testing
 
 @testable import Kubernetes
 
-/// What a snapshot holds, and what it must never hold.
+/// Tests what a snapshot contains, and what it must never contain.
 struct KubernetesSnapshotTests {
     private static let files = [
         Project.file("Tests/Modules/KubernetesTests/Snapshots/three-nodes.json").path,
@@ -35,7 +35,7 @@ struct KubernetesSnapshotTests {
     func `no name, address, image, UID or value of a label is in an anonymous snapshot`(file: String) throws {
         let taken = try SnapshotReader.take(from: [file])
         let (anonymous, names) = try taken.anonymized()
-        // Which add-ons a cluster has is no secret, and an upgrade asks for them by the names that everybody knows.
+        // The names of add-ons are not secret, and an upgrade plan looks them up by their well-known names.
         let addOns = taken.cluster.upgradeCheckData.addOns.map(\.name)
         let text = try text(anonymous).replacing("{\"name\":\"kube-proxy\"", with: "{\"name\":\"\"")
         #expect(Set(addOns).isSubset(of: ["kube-proxy"]))
@@ -46,15 +46,15 @@ struct KubernetesSnapshotTests {
         #expect(original.words.count > 50)
         let left = original.words.intersection(written.words).subtracting(WellKnownNames.words)
             .subtracting(["linux", "amd64", "arm64"])
-            // Of `kube-controller-manager`.
+            // This word is a part of `kube-controller-manager`.
             .subtracting(["manager"])
-            // What replaces a name may be a part of something else that is left out.
+            // An alias can by chance equal a word from the original.
             .subtracting(names.map(\.alias)).filter { Int($0) == nil }
         #expect(left.isEmpty, "\(left.sorted())")
         for name in names where name.name.contains(where: { "-./".contains($0) }) {
             #expect(!text.contains("\"\(name.name)\""), "\(name.name)")
         }
-        // Only nodes keep their UIDs, and in an anonymous snapshot not even they.
+        // Only nodes keep their UIDs. An anonymous snapshot has no UIDs at all.
         let (uids, plain) = (taken.cluster.nodes.map(\.uid), try self.text(taken))
         #expect(!uids.isEmpty && uids.allSatisfy { plain.contains("\"uid\":\"\($0)\"") })
         #expect(plain.components(separatedBy: "\"uid\"").count == uids.count + 1)
@@ -104,7 +104,7 @@ struct KubernetesSnapshotTests {
             """
         let written = try self.text(SnapshotReader.take(from: [folder.write("0.json", text)]))
         #expect(!written.contains("hidden") && !written.contains("last-applied"), "\(written)")
-        // That there is an unknown field matters, and that somebody uses an old API.
+        // The snapshot must still show that an unknown field and an old API version are in use.
         let again = try folder.snapshot(written)
         #expect(again.pods.first?.evictionRisks == [.unknownField("novel")])
         #expect(again.upgradeCheckData.writtenAPIs[APIVersion("policy/v1beta1", "PodDisruptionBudget")] != nil)
@@ -146,7 +146,7 @@ struct KubernetesSnapshotTests {
     }
 }
 
-/// Words that people or machines have chosen: names, addresses, images and the values of labels.
+/// Collects the words that could identify a cluster: names, addresses, images and label values.
 private struct IdentifyingWordCollector {
     private(set) var words: Set<String> = []
 
@@ -190,7 +190,7 @@ extension Pod {
 }
 
 extension Cluster {
-    /// All but nodes, pods, and versions of the API that will never be removed.
+    /// The cluster without nodes, pods, and API versions that will never be removed.
     fileprivate var rest: Cluster {
         var cluster = Cluster(
             nodes: [],

@@ -6,7 +6,7 @@ import Testing
 
 @testable import Kubernetes
 
-/// A run that lost its lease writes nothing more.
+/// Tests that a run writes nothing after it has lost its Lease.
 struct LeaseFenceTests {
     private static let collection = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases"
     private static let get = "GET \(collection)/evenkeel"
@@ -28,7 +28,7 @@ struct LeaseFenceTests {
         )
     }
 
-    /// A client that holds the lease as `run-1`, and then reads these.
+    /// Runs `body` with a client that holds the Lease as `run-1`. Later reads of the Lease return `reads`.
     private static func holding(
         _ reads: [StubResponse],
         _ body: (KubernetesClient, StubAPIServer, AutoAdvancingClock) async throws -> Void

@@ -130,7 +130,7 @@ struct LeaseTests {
         }
     }
 
-    /// Kim's laptop is two minutes ahead of the cluster, and so is everything it would judge by its own clock.
+    /// The clock of Kim's laptop is two minutes ahead of the cluster, so by that clock the Lease has expired.
     @Test func `expiry is checked against the server's clock, not the local one`() async throws {
         let time = AutoAdvancingClock()
         let now = time.now + .seconds(-120)

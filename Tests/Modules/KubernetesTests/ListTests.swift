@@ -5,7 +5,7 @@ import Testing
 
 @testable import Kubernetes
 
-/// Reading a whole cluster from its API.
+/// Tests reading a whole cluster from its API.
 struct ListTests {
     private static let pods = "GET /api/v1/pods"
 

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Kubernetes
 
-/// Whether a quiet watch means that nothing has changed.
+/// Tests the check of whether a quiet watch really means that nothing has changed.
 struct LiveStateTests {
     private static let unready = StubResponse.json("[-]etcd failed: reason withheld", status: 500)
 

@@ -6,7 +6,7 @@ import Testing
 
 @testable import Kubernetes
 
-/// What a node says of its own maintenance, in the words of Kubernetes 1.37.
+/// Tests the node conditions for maintenance that Kubernetes 1.37 defines.
 struct NodeConditionWriteTests {
     private static let get = "GET /api/v1/nodes/n1"
     private static let patch = "PATCH /api/v1/nodes/n1/status"
@@ -17,7 +17,7 @@ struct NodeConditionWriteTests {
         #"{"type":"\#(type)","status":"True","reason":"\#(reason)","message":"\#(text)"}"#
     }
 
-    /// What is written for a node with these conditions, by their types; nil where nothing is.
+    /// Returns the conditions that are patched, indexed by type. Nil if no patch is sent.
     private func write(
         _ signs: [MaintenanceCondition],
         over conditions: [String]

@@ -16,7 +16,8 @@ struct NodeTests {
         return .json(object("n1", kind: "Node", annotations + #""resourceVersion":"\#(version)""#, spec: spec))
     }
 
-    /// What is read, how writes are answered, what comes of it, and the versions on which the writes were made to depend.
+    /// Each case has a name, the read responses, the write responses, the outcome, and the `resourceVersion` of each
+    /// write.
     private static let cordons: [(String, [StubResponse], [StubResponse], CordonOutcome?, [Int])] = [
         ("open", [node()], [done], .cordoned, [7]),
         ("gone", [], [], .gone, []),

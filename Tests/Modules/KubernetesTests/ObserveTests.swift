@@ -5,7 +5,7 @@ import Testing
 
 @testable import Kubernetes
 
-/// Following a cluster: a list of everything, then watches.
+/// Tests observing a cluster: a list of all objects, then watches.
 struct ObserveTests {
     private static let list = "GET /api/v1/pods"
     private static let watch = "WATCH /api/v1/pods"
@@ -22,7 +22,7 @@ struct ObserveTests {
         .stream(pods.map { event("ADDED", $0) }, ends: false)
     }
 
-    /// The observations in words, until there are `count`.
+    /// Returns the first `count` observations as text.
     private func observe(
         _ count: Int,
         _ script: StubResponses,
@@ -51,7 +51,7 @@ struct ObserveTests {
         }
     }
 
-    /// From which versions on pods were watched.
+    /// Returns the `resourceVersion` from which each pod watch started.
     private func versions(_ call: ClientCallResult<[String]>) -> [Substring?] {
         call.api.requests(Self.watch).map { $0.query.split(separator: "&resourceVersion=").last }
     }

@@ -1,7 +1,7 @@
 import ClusterModel
 import Testing
 
-/// What of a pod decides where it may stand beside others.
+/// Tests decoding the pod fields that decide which pods can share a node or a zone.
 struct PlacementReadingTests {
     private func pod(_ spec: String, labels: String = "{}", status: String = "{}") throws -> Pod {
         try readPod(

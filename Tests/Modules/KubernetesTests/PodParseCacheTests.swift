@@ -4,7 +4,7 @@ import Testing
 
 @testable import Kubernetes
 
-/// A pod that only differs from the one before in facts of its own is not read anew; nobody may notice.
+/// A pod that differs from the previous one only in per-pod fields is not parsed again. The result must be the same.
 struct PodParseCacheTests {
     private static let first = """
         {"apiVersion":"v1","kind":"Pod","metadata":{"annotations":{"cni/ip":"10.1.1.1/32","vpaUpdates":"cpu"},\
@@ -39,7 +39,7 @@ struct PodParseCacheTests {
         var fault: String?
     }
 
-    /// What the last of some pods is read as, or the fault in it.
+    /// Parses the pods in sequence, and returns the result or the error of the last one.
     private static func last(of pods: [String]) -> ParsedPodResult {
         let text = Array(pods.joined(separator: " ").utf8)
         return text.withUnsafeBufferPointer { buffer in
@@ -66,7 +66,7 @@ struct PodParseCacheTests {
         }
     }
 
-    /// Of a StatefulSet: its labels and its volume tell which pod it is.
+    /// A StatefulSet pod, whose labels and claim name contain its ordinal.
     private static let member =
         first
         .replacing(#""pod-template-hash":"5d""#, with: ordinals)
@@ -77,7 +77,7 @@ struct PodParseCacheTests {
     private static let ordinals =
         #""apps.kubernetes.io/pod-index":"0","statefulset.kubernetes.io/pod-name":"web-0","tier":"db""#
 
-    /// The text with each of its simple values in turn made another one.
+    /// Returns variants of the text, each with one scalar value replaced.
     private static func changed(_ text: String) -> [String] {
         let pattern = /(:|\[|,)("(?:[^"\\]|\\.)*"|-?[0-9]+|true|false|null)(?=[,\]}])/
         return text.matches(of: pattern).flatMap { match in

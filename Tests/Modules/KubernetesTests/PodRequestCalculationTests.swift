@@ -1,9 +1,10 @@
 import ClusterModel
 import Testing
 
-/// The arithmetic of the scheduler: see "Pod QoS and scheduling with init containers" in the Kubernetes documentation.
+/// Tests the scheduler's calculation of pod requests. See "Pod QoS and scheduling with init containers" in the
+/// Kubernetes documentation.
 struct PodRequestCalculationTests {
-    /// Containers that request these amounts of CPU; a + marks a sidecar.
+    /// Returns containers with these CPU requests. A `+` marks a sidecar.
     private static func list(_ amounts: [String], _ key: String) -> String {
         let items = amounts.map { amount in
             let policy = amount.hasPrefix("+") ? #""restartPolicy":"Always","# : ""
@@ -19,7 +20,7 @@ struct PodRequestCalculationTests {
     private static let sums: [([String], [String], Int64)] = [
         (["100m", "200m"], [], 300), (["100m"], ["500m", "300m"], 500), (["400m"], ["100m", "300m"], 400),
         (["100m"], ["+50m"], 150), (["100m"], ["+50m", "+70m"], 220),
-        // A sidecar before an init container runs beside it, one after it does not.
+        // A sidecar runs together with the init containers after it, but not with those before it.
         (["100m"], ["+50m", "500m"], 550), (["100m"], ["500m", "+50m"], 500),
         (["100m"], ["+50m", "200m", "+900m", "10m"], 1050),
     ]
@@ -38,14 +39,14 @@ struct PodRequestCalculationTests {
     private static func one(_ resources: String) -> String { #""containers":[{"resources":{\#(resources)}}]"# }
     private static let specs: [(String, Int64, Int64)] = [
         (#""containers":[{"name":"a"},{"resources":{}}]"#, 0, 0),
-        // The overhead of the runtime comes on top; what a pod states as a whole stands for its containers.
+        // The runtime overhead is added. Pod-level requests replace those of the containers.
         (small + #","overhead":{"cpu":"250m","memory":"120Mi"}"#, 550, 120 << 20),
         (small + #","resources":{"requests":{"cpu":"2"}},"overhead":{"cpu":"1m"}"#, 2001, 0),
-        // A limit for the whole pod is requested where its containers request nothing (`defaultPodRequests`).
+        // A pod-level limit becomes the request if the containers request nothing (`defaultPodRequests`).
         (#""resources":{"limits":{"cpu":"2"}},"# + small, 300, 0),
         (#""resources":{"limits":{"memory":"64"}},"# + small, 300, 64),
         (#""resources":{"limits":{"cpu":"2","memory":"64"},"requests":{"cpu":"1"}},"# + small, 1000, 64),
-        // A request of nothing is not raised to the limit, a missing one is.
+        // A missing request defaults to the limit, but a request of zero stays zero.
         (one(#""limits":{"cpu":"2"},"requests":{"cpu":"0"}"#), 0, 0),
         (one(#""limits":{"cpu":"2"},"requests":{"memory":"1"}"#), 2000, 1),
     ]
@@ -90,7 +91,7 @@ struct PodRequestCalculationTests {
         #expect(try requests(spec, status: #"\#(Self.pending(why)),"containerStatuses":[{\#(has)}]"#).cpu == cpu)
     }
 
-    /// A pod as a whole can be resized by default since Kubernetes 1.36.
+    /// Pod-level resizing is enabled by default since Kubernetes 1.36.
     @Test func `during a pod-level resize the larger amount counts, unless the resize is infeasible`() throws {
         let spec = #""resources":{"requests":{"cpu":"1"}},"# + Self.small
         let (more, less) = (#""allocatedResources":{"cpu":"2"}"#, #""allocatedResources":{"cpu":"500m"}"#)

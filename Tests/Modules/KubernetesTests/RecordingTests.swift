@@ -7,10 +7,10 @@ import Testing
 
 @testable import Kubernetes
 
-/// Every recorded answer of a real API server, given to the client in the place where such an answer can come: what the
-/// client makes of it is written in `Recordings/outcomes.txt`.
+/// Replays every recorded response of a real API server to the matching client call. The expected outcomes are in
+/// `Recordings/outcomes.txt`.
 ///
-/// `EVENKEEL_RECORD=1` writes that file anew, for a person to read.
+/// `EVENKEEL_RECORD=1` rewrites that file for review.
 struct RecordingTests {
     private static let file = Project.file("Tests/Modules/KubernetesTests/Recordings/outcomes.txt")
 
@@ -90,7 +90,7 @@ struct RecordingTests {
         return "\(try call.value)"
     }
 
-    /// Later pages, and the same page asked for again, are empty.
+    /// Replays a list response. Later pages and repeated requests get an empty list.
     private static func list(_ exchange: RecordedAPIExchange) async throws -> String {
         let (key, kind) = ("GET \(exchange.pathWithoutQuery)", kinds[exchange.pathWithoutQuery]?.first?.type.kind ?? "")
         let call = try await StubAPIServer.call([key: [exchange.answer, .list(kind)]]) { try await $0.snapshot() }
@@ -118,7 +118,8 @@ struct RecordingTests {
         }
     }
 
-    /// What the client never asks for by itself: it can tell whether that went well, and whether to ask again.
+    /// Replays a request that the client never sends. The client can still classify the response as a success or a
+    /// failure, and decide on a retry.
     private static func replayOtherRequest(
         _ exchange: RecordedAPIExchange,
         _ client: KubernetesClient

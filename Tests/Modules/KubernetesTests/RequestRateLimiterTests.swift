@@ -5,7 +5,7 @@ import Testing
 
 @testable import Kubernetes
 
-/// How fast the API is asked.
+/// Tests the client-side rate limit for API requests.
 struct RequestRateLimiterTests {
     private let time = AutoAdvancingClock()
 
@@ -34,7 +34,7 @@ struct RequestRateLimiterTests {
         try await StubAPIServer.withClient(script, time: time, rate: RequestRateLimit(perSecond: 1, burst: 2)) {
             client,
             _ in
-            // Connecting has taken both.
+            // Connecting has used both tokens of the burst.
             let before = time.waits.count
             _ = try? await client.lock()
             #expect(time.waits.count == before)

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Kubernetes
 
-/// What a snapshot does not say is neither "nothing" nor bad news.
+/// Tests that missing information in a snapshot counts neither as empty nor as unhealthy.
 struct SnapshotCompletenessTests {
     private static let gaps = Project.file("Tests/Modules/KubernetesTests/Snapshots/gaps")
     private let folder = ScratchFolder()

@@ -5,12 +5,12 @@ import Testing
 
 @testable import Kubernetes
 
-/// However people keep and send what kubectl has written, it gives the same cluster.
+/// Tests that kubectl output gives the same cluster in every format, encoding and archive.
 struct SnapshotFormatTests {
     private static let file = Project.file("Tests/Modules/KubernetesTests/Snapshots/three-nodes.json")
     private let folder = ScratchFolder()
 
-    /// What stands in the file.
+    /// The format of the objects in the file.
     enum SnapshotLayout: CaseIterable, Sendable { case list, array, lines, watch, untyped, yaml, documents }
 
     private static func items() throws -> [[String: Any]] {
@@ -43,7 +43,7 @@ struct SnapshotFormatTests {
         }
     }
 
-    /// In block style, as kubectl writes it.
+    /// Writes YAML in block style, as kubectl does.
     private static func yaml(_ value: Any, _ depth: Int) throws -> String {
         let space = String(repeating: " ", count: depth)
         func nested(_ value: Any) throws -> String {
@@ -72,7 +72,7 @@ struct SnapshotFormatTests {
         return archive + [UInt8](repeating: 0, count: 1024)
     }
 
-    /// What terminals, editors, shells and packers add to a text.
+    /// Randomly adds what terminals, editors, shells and archive tools add to a text.
     private static func packed(_ text: String, _ content: SnapshotLayout, _ random: inout SplitMix) throws -> [UInt8] {
         var text = text
         if Bool.random(using: &random) { text = text.replacing("\n", with: "\r\n") }

@@ -71,7 +71,7 @@ struct SnapshotTests {
                 + #"{"kind":"ConfigMapList","items":[{"metadata":{}}]} {"kind":"Secret","data":{"items":"x"}}\#(pods)"#
         ],
         [node + #"{"apiVersion":"longhorn.io/v1beta2","kind":"Node","metadata":{"name":"not-a-machine"}}"# + pods],
-        // A dump that was printed has logs between its lists.
+        // The output of `kubectl cluster-info dump` has logs between its lists.
         ["\(node)\n\(log)\n\(log)\n\(pods)\n\(log)"],
     ])
     func `the nesting of lists does not matter, and other kinds are skipped`(files: [String]) throws {

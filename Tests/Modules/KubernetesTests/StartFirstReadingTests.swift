@@ -5,12 +5,12 @@ import Testing
 
 @testable import Kubernetes
 
-/// Which single pods may start elsewhere before they end here.
+/// Tests which single pods may start their replacement before they stop.
 struct StartFirstReadingTests {
     private static let asks = #""annotations":{"evenkeel.io/move":"start-first"}"#
     private static let tracked = #""argocd.argoproj.io/tracking-id":"a:apps/Deployment:a/solo""#
 
-    /// Of the pod of a Deployment with one replica and this metadata, as a client of this policy reads it.
+    /// Returns `startsFirst` for the pod of a one-replica Deployment with this metadata, under this policy.
     private func startsFirst(_ metadata: String, deployment: String = "", pod: String = "", policy: Bool) throws -> Bool
     {
         let (inContainer, inPod) = pod.hasPrefix(",\"ports") ? (pod, "") : ("", pod)
@@ -27,7 +27,7 @@ struct StartFirstReadingTests {
     @Test(arguments: [
         (#""annotations":{}"#, false, false), (#""annotations":{}"#, true, true), (asks, false, true),
         (#""annotations":{"evenkeel.io/move":"stop-first"}"#, true, false),
-        // What is kept as it is in Git does so only where its owner asks for it.
+        // A workload that GitOps manages starts first only if its annotation asks for that.
         (#""annotations":{\#(tracked)}"#, true, false),
         (#""labels":{"kustomize.toolkit.fluxcd.io/name":"a"}"#, true, false),
         (#""annotations":{\#(tracked),"evenkeel.io/move":"start-first"}"#, false, true),
@@ -81,7 +81,7 @@ struct StartFirstReadingTests {
     private static let deployment = "/apis/apps/v1/namespaces/a/deployments/solo"
     private static let eviction = "POST /api/v1/namespaces/a/pods/solo-5d4f-x/eviction"
 
-    /// What is written when the pod is to go, with the Deployment as it is by then.
+    /// Returns the write requests for the eviction of the pod, given the Deployment's current state.
     private func writes(
         _ spec: String = #""replicas":1"#,
         pods: Int = 1,

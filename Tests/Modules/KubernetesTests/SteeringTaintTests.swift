@@ -27,7 +27,7 @@ struct SteeringTaintTests {
         return ["[\(condition),\(changes.joined(separator: ","))]"]
     }
 
-    /// What is written to a node that reads so. Where it is read twice, the first write meets a conflict.
+    /// Returns the patches for a node with these read responses. With two reads, the first patch gets a conflict.
     private func writes(
         _ reads: [StubResponse],
         _ body: (KubernetesClient) async throws -> Void

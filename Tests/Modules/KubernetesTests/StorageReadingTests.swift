@@ -1,7 +1,7 @@
 import ClusterModel
 import Testing
 
-/// Claims, volumes and classes as the scheduler's volume plugins see them together.
+/// Tests reading claims, volumes and StorageClasses together, as the scheduler's volume plugins do.
 struct StorageReadingTests {
     private static let base = """
         {"kind":"Node","metadata":{"name":"n1"}}{"kind":"PodList","items":[]}

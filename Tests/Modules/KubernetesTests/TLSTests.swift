@@ -7,7 +7,8 @@ import Testing
 @testable import Kubernetes
 
 struct TLSTests {
-    /// Why a client that trusts the authority cannot speak to a server behind this front; empty where it can.
+    /// Connects through this TLS front with a client that trusts the test CA. Returns the error, or an empty string on
+    /// success.
     private func failure(_ front: TLSProxy, _ change: StubAPIServer.Change = { _ in }) async throws -> String {
         try await StubAPIServer.serve(through: front) { _, port in
             try await StubAPIServer.connect { config in

@@ -4,7 +4,8 @@ import Testing
 
 @testable import Kubernetes
 
-/// There are two ways from objects to a cluster: `Tracer` follows changes, `ObjectCollector` reads all at once.
+/// Compares two methods of building a cluster: `WatchEventMapper` applies changes, and `ObjectCollector` reads all
+/// objects at once.
 struct WatchConsistencyTests {
     @Test(arguments: 1...UInt64(TestThoroughness.cases(10, of: 100)))
     func `after every change, the watched cluster equals a freshly listed one`(seed: UInt64) throws {
@@ -16,7 +17,7 @@ struct WatchConsistencyTests {
             let kind = world.someKind()
             let changes: [ClusterChange]
             if step % 5 == 0 {
-                // The watch has missed something.
+                // Simulate changes that the watch has missed.
                 for _ in 0..<3 { _ = world.change(kind) }
                 changes = mapper.changes(relisting: ObjectType(kind: kind), try world.listed(kind))
             } else {
@@ -65,10 +66,10 @@ extension Cluster {
     }
 }
 
-/// A few objects of each kind, which come, change and go.
+/// A few objects of each kind that are randomly created, changed and deleted.
 private struct RandomObjectStore {
     var random: SplitMix
-    /// By kind and name.
+    /// The JSON of each object, indexed by kind and name.
     var objects: [String: [String: String]] = [:]
 
     private static let names = [
@@ -76,12 +77,12 @@ private struct RandomObjectStore {
         "Deployment": ["web"], "ReplicaSet": ["web-1", "web-2", "argo-1", "argo-2", "alone"],
         "StatefulSet": ["db"], "DaemonSet": ["agent"], "Job": ["etl"],
     ]
-    /// Whose the ReplicaSets are, by the first part of their names.
+    /// The owners of the ReplicaSets, indexed by name prefix.
     private static let replicaSetOwners: [Substring: String] = [
         "web": owner("Deployment", "web"), "argo": owner("Rollout", "argo"),
     ]
 
-    /// What a list of one kind holds, or of all.
+    /// Lists the objects of one kind, or of all kinds.
     func listed(_ only: String? = nil) throws -> ObjectCollector {
         let all = objects.sorted { $0.key < $1.key }.flatMap { kind, named in named.values.sorted().map { (kind, $0) } }
         return try ObjectCollector(reading: all.filter { only == nil || $0.0 == only })
@@ -89,7 +90,7 @@ private struct RandomObjectStore {
 
     mutating func someKind() -> String { pick(Self.names.keys.sorted() + ["Pod", "Pod", "ReplicaSet"]) }
 
-    /// Makes, changes or deletes an object, and gives it as a watch does.
+    /// Creates, changes or deletes an object, and returns it as a watch would.
     mutating func change(_ kind: String) -> (json: String, gone: Bool) {
         let name = pick(Self.names[kind, default: []])
         if random.below(3) == 0, let last = objects[kind]?.removeValue(forKey: name) { return (last, true) }

@@ -3,13 +3,13 @@ import Testing
 
 @testable import Kubernetes
 
-/// What watched objects mean together.
+/// Tests how watch events of related objects are combined into cluster changes.
 struct WatchEventMapperTests {
     private let mapper = WatchEventMapper(ObjectCollector())
     private let claim = ClaimID(namespace: "a", name: "c")
     private let pod = object("p", owner("ReplicaSet", "odd"))
 
-    /// Whose the pod is said to be, where nothing else is told.
+    /// Applies a watch event and returns the pod's workload name. Nil unless the only change is that pod.
     private func workload(after kind: String, _ json: String, gone: Bool = false) throws -> String? {
         let changes = try mapper.receive(kind, json, gone: gone)
         return if case .pod(let pod)? = changes.first, changes.count == 1 { pod.workload?.name } else { nil }

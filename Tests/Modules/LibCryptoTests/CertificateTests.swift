@@ -4,7 +4,7 @@ import Testing
 @testable import LibCrypto
 
 struct CertificateTests {
-    /// `openssl req -x509 -newkey ed25519 -nodes -subj /CN=a -days 10000`
+    /// Created with `openssl req -x509 -newkey ed25519 -nodes -subj /CN=a -days 10000`.
     private static let certificate = """
         -----BEGIN CERTIFICATE-----
         MIIBLjCB4aADAgECAhQuyerLakFEbWAi3a0UAQk0wTCsGzAFBgMrZXAwDDEKMAgG

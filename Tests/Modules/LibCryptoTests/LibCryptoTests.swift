@@ -9,7 +9,7 @@ struct LibCryptoTests {
         }
     }
 
-    /// FIPS 180-4, example of one block.
+    /// FIPS 180-4, one-block example.
     @Test func `a digest is the same in one piece and in several`() {
         let expected = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"
         #expect(SHA256.digest(of: "abc".utf8).hexadecimal == expected)

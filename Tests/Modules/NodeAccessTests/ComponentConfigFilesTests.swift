@@ -4,9 +4,9 @@ import Testing
 
 @testable import NodeAccess
 
-/// How a machine tells what its kubelet was started with.
+/// Tests reading the kubelet's arguments and configuration from a machine.
 struct ComponentConfigFilesTests {
-    /// Runs the question on this machine, with files in folders of its own.
+    /// Runs the script on the test machine, with these files under a temporary root.
     private func runScript(_ files: [String: String]) throws -> ComponentConfigFiles {
         let root = FileManager.default.temporaryDirectory.appending(path: "component-files-\(UUID().uuidString)").path
         defer { try? FileManager.default.removeItem(atPath: root) }

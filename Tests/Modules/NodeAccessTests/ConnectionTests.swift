@@ -1,4 +1,4 @@
-// Logins, their refusals, and connections that break.
+// Tests SSH logins, login failures, and lost connections.
 import Config
 import Execution
 import Rollout
@@ -85,7 +85,7 @@ import Testing
 
     private static let lost = "the connection was lost; the script may have run, or may still run"
 
-    /// Cuts the connection the first time, and succeeds from then on.
+    /// Returns a script that cuts the connection on its first execution, and succeeds afterwards.
     private func cutOnce(_ mark: String) -> String { "test -e ~/\(mark) && exit 0; touch ~/\(mark); \(cutConnection)" }
 
     @Test func `the step's check decides whether a script did its work before the connection broke`() async throws {
@@ -122,7 +122,7 @@ import Testing
             try await node.host.kill()
             try await node.host.start(newHostKey: true)
             let refusal = await #expect(throws: SSHError.self) {
-                // A connection that the server has not cut yet is still good; the next one is not.
+                // An existing connection may still work. The next connection must fail.
                 for _ in 0..<3 { _ = try await shell.perform(step, on: node.target) }
             }
             let message = refusal?.description ?? ""
@@ -148,7 +148,7 @@ import Testing
 
             step.check = "echo asked >>~/asked; test -e ~/done"
             let time = AutoAdvancingClock { count in
-                // It asks in vain at first, then the first script is let go.
+                // The shell polls a few times while the first script still runs. Then the test lets that script finish.
                 if count == 3 { try node.write("", to: "go") }
                 if count >= 3 { try await wait { node.exists("done") } }
             }

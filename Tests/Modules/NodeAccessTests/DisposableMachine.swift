@@ -1,4 +1,4 @@
-// A machine to upgrade: an sshd over a copy of this system that is thrown away, so that playbooks may change anything.
+// A machine to upgrade: an sshd on a temporary overlay of the test system, so playbooks may change anything.
 import Config
 import Execution
 import Foundation
@@ -9,7 +9,7 @@ import Testing
 
 @testable import NodeAccess
 
-/// Its programs are those of this system, except for the stand-ins that a test installs. Root is needed, and overlayfs.
+/// A temporary overlay of the test system, with the fake programs that a test installs. Needs root and overlayfs.
 struct DisposableMachine: Sendable {
     let node: SSHTestNode
     let shell: SSHNodeShell
@@ -17,13 +17,13 @@ struct DisposableMachine: Sendable {
     var environment: PlaybookEnvironment
     var inputs: [String: String]
 
-    /// Whether such machines can be had here.
+    /// True if the test process is root and overlayfs is available.
     static var isSupported: Bool {
         guard getuid() == 0 else { return false }
         return (try? String(contentsOfFile: "/proc/filesystems", encoding: .utf8))?.contains("overlay") == true
     }
 
-    /// - Parameter name: of the ready playbook that it performs.
+    /// - Parameter name: the name of the built-in playbook to run.
     static func run(
         _ name: String,
         as role: PlaybookNodeRole = .worker,
@@ -48,7 +48,8 @@ struct DisposableMachine: Sendable {
         }
     }
 
-    /// The files that an image of a node has; an unreachable package source would only cost time.
+    /// Creates the files that a node image has. Disables the package repositories, because they are unreachable and
+    /// would only cost time.
     private static let setUp = """
         mkdir -p /fail /etc/apt/off /boot /run; mv /etc/apt/sources.list.d /etc/apt/off/; mkdir /etc/apt/sources.list.d
         rm -f /boot/vmlinuz-* /var/run/reboot-required; : >/etc/apt/sources.list; : >/var/log/calls
@@ -66,7 +67,9 @@ struct DisposableMachine: Sendable {
         chmod 755 /usr/local/bin/systemctl /usr/local/bin/sleep
         """
 
-    /// - Returns: what it wrote.
+    /// Runs a shell script that must succeed.
+    ///
+    /// - Returns: its standard output.
     @discardableResult
     func command(_ script: String) async throws -> String {
         let result = try await shell.connection(to: node.target).execute(
@@ -78,12 +81,12 @@ struct DisposableMachine: Sendable {
         return result.standardOutput.text
     }
 
-    /// Puts a shell script in the place of a program.
+    /// Installs a shell script in place of a program.
     func installFake(_ script: String, for name: String, in folder: String = "/usr/local/bin") async throws {
         try await command("install -D -m 755 /dev/stdin '\(folder)/\(name)' <<'STANDIN'\n#!/bin/sh\n\(script)\nSTANDIN")
     }
 
-    /// A Debian package with one shell script in it, `/usr/bin/NAME`.
+    /// Builds a Debian package with one shell script, `/usr/bin/NAME`.
     func makePackage(_ name: String, _ version: String, in folder: String, program: String = "") async throws {
         try await installFake(program, for: name, in: "/package/usr/bin")
         try await command(
@@ -96,7 +99,8 @@ struct DisposableMachine: Sendable {
         )
     }
 
-    /// The same for dnf. A kernel's program is where a kernel is, and several of its versions can be installed.
+    /// Builds an RPM package with one shell script. A kernel package uses the kernel's path, and allows several
+    /// installed versions.
     func makeRPM(_ name: String, _ version: String, in folder: String, program: String = "") async throws {
         let isKernel = name.hasPrefix("kernel")
         let path = isKernel ? "/lib/modules/\(version)-150500.1.1.noarch/vmlinuz" : "/usr/bin/\(name)"
@@ -125,7 +129,7 @@ struct DisposableMachine: Sendable {
         )
     }
 
-    /// The calls of the stand-ins since the last time.
+    /// Returns the calls of the fake programs since the previous call of this method.
     func calls() async throws -> [String] {
         try await command("cat /var/log/calls; : >/var/log/calls").split(separator: "\n").map(String.init)
     }
@@ -133,17 +137,17 @@ struct DisposableMachine: Sendable {
     func fail(_ what: String) async throws { try await command("touch '/fail/\(what)'") }
     func clearFailures() async throws { try await command("rm -f /fail/*") }
 
-    /// Does its role's steps in order, up to the first that fails, as a run does.
+    /// Runs the steps for the machine's role in order until one fails, as a run does.
     func perform(_ more: [String: String] = [:]) async throws -> [StepReport] {
         try await perform(playbook.steps(for: environment.role), more)
     }
 
-    /// Does the same with what comes before any node leaves service.
+    /// Runs the preparation steps, which come before any node leaves service.
     func prepare(_ more: [String: String] = [:]) async throws -> [StepReport] {
         try await perform(playbook.preparations(for: environment.role), more)
     }
 
-    /// Asks as a run does whether there is anything to do.
+    /// Runs the playbook's `needed` script, as a run does.
     func needs(_ more: [String: String] = [:]) async throws -> StepReport {
         try await shell.checkNeeded(script: playbook.needed ?? "", on: node.target, variables: variables(more))
     }
@@ -176,17 +180,17 @@ struct DisposableMachine: Sendable {
 }
 
 extension [StepReport] {
-    /// Step and outcome, for comparison; with the reason of a failure.
+    /// The name and outcome of each step, with the reason for a failure.
     var lines: [String] { map { "\($0.name): \($0.outcome)\($0.failure.map { " (\($0))" } ?? "")" } }
-    /// Why the last step failed, with the end of its output.
+    /// The reason why the last step failed, with the end of its output. Nil if it did not fail.
     var failureText: String? { last?.outcome == .failed ? last?.failureMessage : nil }
     var failedStep: String? { last?.outcome == .failed ? last?.name : nil }
-    /// What the steps wrote after `evenkeel-notice: `.
+    /// The texts that the steps printed after `evenkeel-notice: `.
     var noticeLines: [String] {
         flatMap { $0.output.split(whereSeparator: \.isNewline) }.compactMap { line in
             line.wholeMatch(of: /evenkeel-notice: (.*)/).map { String($0.1) }
         }
     }
-    /// The lines of all steps that were not done now.
+    /// The `lines` of all steps whose outcome is not `done`.
     var notDone: [String] { filter { $0.outcome != .done }.lines }
 }

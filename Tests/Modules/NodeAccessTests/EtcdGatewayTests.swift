@@ -3,7 +3,7 @@ import NodeAccess
 import TestSupport
 import Testing
 
-/// How the guard of the quorum finds and asks real members of etcd.
+/// Tests how the quorum check finds and queries real etcd members.
 @Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct EtcdGatewayTests {
     private func withMachine(_ body: (DisposableMachine) async throws -> Void) async throws {

@@ -3,13 +3,13 @@ import Testing
 
 @testable import NodeAccess
 
-/// Snapshots of real etcd, by the checks and steps that `kubeadm-upgrade` has for them.
+/// Tests the etcd snapshot checks and steps of `kubeadm-upgrade` against real etcd.
 @Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct EtcdSnapshotTests {
     private static let file = "/var/backups/evenkeel/etcd-run-before-v1.36.2.db"
     private static let serve = "serve etcd https://127.0.0.1:2379"
 
-    /// Three members on other machines, which only the API server's flags name.
+    /// Starts three external members, which can be found only through the API server's flags.
     private static let external = """
         all=m1=http://192.0.2.1:2380,m2=http://192.0.2.2:2380,m3=http://192.0.2.3:2380
         for n in 1 2 3; do

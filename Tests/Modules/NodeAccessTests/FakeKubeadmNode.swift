@@ -1,10 +1,10 @@
-// The programs of a kubeadm node, as far as the ready playbooks use them.
+// The programs of a kubeadm node, as far as the built-in playbooks use them.
 import Config
 
-/// Stand-ins that record their calls, and keep what the real ones keep.
+/// Fake programs that record their calls and keep the same state as the real ones.
 enum FakeKubeadmNode {
-    /// What `kubeadm upgrade` does in its order, by Kubernetes' cmd/kubeadm/app/cmd/upgrade: each phase leaves its version in a
-    /// file of its name. An error in a later phase rolls none of the earlier ones back.
+    /// The phases of `kubeadm upgrade` in order, from Kubernetes' cmd/kubeadm/app/cmd/upgrade. Each fake phase writes
+    /// its version to a file with its name. An error in a later phase does not roll back earlier phases.
     static let phases = [
         "apply": [
             "etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubeadm-config", "kubelet-config",
@@ -52,7 +52,8 @@ enum FakeKubeadmNode {
             """
     }
 
-    /// The cluster's settings name a registry for DNS before the one for everything else, as kubeadm sorts them.
+    /// Returns a fake kubectl. Its ClusterConfiguration has the DNS registry before the main registry, in kubeadm's
+    /// sort order.
     static func kubectl(_ version: String) -> String {
         """
         case "$*" in
@@ -67,7 +68,7 @@ enum FakeKubeadmNode {
         """
     }
 
-    /// - Parameter lost: a flag that this version has no more.
+    /// - Parameter lost: a flag that this version has removed.
     static func kubelet(_ version: String, lost: String) -> String {
         """
         for word do
@@ -81,7 +82,7 @@ enum FakeKubeadmNode {
 
     static let packages = "/var/lib/evenkeel/packages"
 
-    /// A node for the upgrade from 1.35.4 to 1.36.2. It has no etcd, so it takes no snapshot.
+    /// Runs `body` with a node for the upgrade from 1.35.4 to 1.36.2. The node has no etcd, so it takes no snapshot.
     static func run(
         _ playbook: String = "kubeadm-upgrade",
         as role: PlaybookNodeRole = .worker,
@@ -95,7 +96,7 @@ enum FakeKubeadmNode {
         }
     }
 
-    /// Makes the machine a node of 1.35.4 with the packages of 1.36.2 beside it, and with the flags that kubeadm 1.34 wrote.
+    /// Installs 1.35.4 with the kubelet flags that kubeadm 1.34 wrote, and provides the packages of 1.36.2.
     ///
     /// - Parameter old: the folder for the packages of 1.35.4.
     static func install(

@@ -1,14 +1,14 @@
 import Testing
 
-/// A machine with a network of its own for real etcd, so that no test sees the processes and ports of another one.
+/// Runs real etcd in its own network namespace, so that tests do not see each other's processes and ports.
 enum IsolatedEtcdMachine {
-    /// The folder of Kubespray's certificates. `member.pem` is valid for all addresses, and is its own authority.
+    /// The folder of Kubespray's certificates. `member.pem` is self-signed and valid for all test addresses.
     static let certificates = "/etc/ssl/etcd/ssl"
 
-    /// Gives the machine the network, and ends what `start` has started when `body` ends.
+    /// Creates the network namespace and runs `body`. Afterwards, stops all processes that `start` has started.
     static func isolate(_ machine: DisposableMachine, _ body: () async throws -> Void) async throws {
         try await machine.command(setUp)
-        // Each script that Evenkeel sends is read by `sh`.
+        // Every script that Evenkeel sends runs in `sh`, so this wrapper moves them all into the namespace.
         let shell = #"exec nsenter --net=/run/network /bin/sh "$@""#
         try await machine.installFake(shell, for: "sh", in: machine.node.path("bin"))
         do { try await body() } catch { Issue.record(error) }
@@ -26,7 +26,8 @@ enum IsolatedEtcdMachine {
         printf '#!/bin/sh\\nsleep 120\\n' >/usr/local/bin/kube-apiserver; chmod 755 /usr/local/bin/kube-apiserver
         """
 
-    /// `elsewhere` is etcd by another name: a member on another machine, whose process this one does not see.
+    /// Shell functions for the tests. `elsewhere` is etcd under another name: it simulates a member whose process is
+    /// not visible.
     static let functions = """
         pem=\(certificates)/member.pem key=\(certificates)/member-key.pem
         tls="--cert-file $pem --key-file=$key --client-cert-auth --trusted-ca-file $pem"
@@ -57,7 +58,7 @@ enum IsolatedEtcdMachine {
         }
         """
 
-    /// The ways in which installers run etcd. Each starts one member, which has the key `planet`.
+    /// Scripts that run etcd as different installers do. Each starts one member that has the key `planet`.
     static let installations = [
         "flags, IPv6 and another port": "serve etcd 'https://[::1]:12379'",
         "Kubespray's environment": """
@@ -95,7 +96,7 @@ enum IsolatedEtcdMachine {
 }
 
 extension DisposableMachine {
-    /// Runs a script that has the functions of ``EtcdMachine``.
+    /// Runs a script that has the functions of ``IsolatedEtcdMachine``.
     @discardableResult
     func withEtcd(_ script: String) async throws -> String {
         try await command("\(IsolatedEtcdMachine.functions)\n\(script)")

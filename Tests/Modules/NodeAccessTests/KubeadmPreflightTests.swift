@@ -3,10 +3,11 @@ import Testing
 
 @testable import NodeAccess
 
-/// The checks of the kubeadm playbook. apt and tar are real here; `make e2e` has the real kubeadm, kubelet and systemd.
+/// Tests the preflight checks of the kubeadm playbook with real apt and tar. `make e2e` also has the real kubeadm,
+/// kubelet and systemd.
 @Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct KubeadmPreflightTests {
-    /// Has no image, and a registry with those of /var/lib/registry.
+    /// A fake `ctr` without local images. Its registry has the images that /var/lib/registry lists.
     private static let ctr = """
         test ! -e /fail/runtime || { echo "ctr: connection refused" >&2; exit 1; }
         test "$1" != content || grep --quiet --line-regexp "$3" /var/lib/registry || { cat /var/lib/refusal >&2; exit 1; }
@@ -21,7 +22,7 @@ struct KubeadmPreflightTests {
         echo 'ctr: not found' >/var/lib/refusal
         """
 
-    /// - Parameter checks: the functions that run. The others have tests of their own.
+    /// - Parameter checks: the check functions to run. Other tests cover the remaining ones.
     private func withNode(
         as role: PlaybookNodeRole = .worker,
         checks: [String],
@@ -42,7 +43,7 @@ struct KubeadmPreflightTests {
         }
     }
 
-    /// Plants each defect, expects exactly its code, and takes it away again.
+    /// For each defect: introduces it, expects exactly its finding code, and removes it again.
     private func expect(
         _ defects: [(plant: String, code: String, remove: String)],
         on machine: DisposableMachine

@@ -3,7 +3,7 @@ import Rollout
 import TestSupport
 import Testing
 
-/// The kubeadm playbook from beginning to end, with real apt and dnf. The cluster's programs stand in.
+/// Runs the whole kubeadm playbook with real apt and dnf. The Kubernetes programs are fakes.
 @Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct KubeadmStepTests {
     private static let restart = [
@@ -33,7 +33,7 @@ struct KubeadmStepTests {
             #expect(flags == "KUBELET_KUBEADM_ARGS=\"--node-ip=10.0.0.7 --v=2\"\n", "this kubelet would not start")
             let second = try await machine.perform()
             #expect(second.failureText == nil)
-            // The step for the etcd snapshot says each time where the snapshot is.
+            // The etcd snapshot step always runs, to report where the snapshot is.
             let repeated = 1 + again.count + (role == .firstControlPlane ? 1 : 0)
             #expect(second.filter { $0.outcome == .alreadyDone }.count == reports.count - repeated)
             #expect(try await machine.calls() == again + Self.restart)
@@ -68,7 +68,7 @@ struct KubeadmStepTests {
         }
     }
 
-    /// `kubeadm upgrade` does much after the API server has its new version, and may end anywhere.
+    /// `kubeadm upgrade` has many phases after the API server upgrade, and can be interrupted in any of them.
     @Test(arguments: [(PlaybookNodeRole.firstControlPlane, "apply"), (.controlPlane, "node")])
     func `an upgrade that is cut off after any phase is completed by the next run`(
         role: PlaybookNodeRole,

@@ -3,7 +3,7 @@ import Rollout
 import TestSupport
 import Testing
 
-/// What the kubeadm playbook does around `kubeadm upgrade`: images, bundles, the API server's clients and holds.
+/// Tests what the kubeadm playbook does around `kubeadm upgrade`: images, bundles, API server clients and apt holds.
 @Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct KubeadmUpgradeTests {
     private static let etcdManifest = "/etc/kubernetes/manifests/etcd.yaml"
@@ -23,7 +23,7 @@ struct KubeadmUpgradeTests {
 
     // MARK: Images
 
-    /// Has the images of /var/lib/images.
+    /// A fake `crictl` that has the images that /var/lib/images lists.
     private static let crictl = """
         case "$1" in
         inspecti) grep --quiet --line-regexp --fixed-strings "$2" /var/lib/images ;;
@@ -130,7 +130,7 @@ struct KubeadmUpgradeTests {
         wait
         """
 
-    /// The second process stands for an API server in a pod, such as that of a hosted control plane.
+    /// Starts two API server processes. The second simulates one in a pod, such as a hosted control plane.
     private static let startAPIServers = """
         printf '    %s\\n' '- --advertise-address=192.0.2.7' '- --secure-port=6443' 'host: 192.0.2.7' \\
           >/etc/kubernetes/manifests/kube-apiserver.yaml
@@ -189,7 +189,7 @@ struct KubeadmUpgradeTests {
             #expect(try await machine.perform().failedStep == "install kubelet and kubectl")
             #expect(try await machine.command("apt-mark showhold") == "kubeadm\nkubelet\n")
 
-            // This is what a power failure leaves between the installation and the end of the step.
+            // Simulate a power failure between the installation and the end of the step.
             try await machine.clearFailures()
             try await machine.command("apt-mark showhold >/var/lib/evenkeel/holds; apt-mark unhold kubeadm kubelet")
             #expect(try await machine.perform().failureText == nil)

@@ -1,4 +1,4 @@
-// What machines say of themselves, and single commands.
+// Tests collecting facts from machines, and running single commands.
 import ClusterModel
 import Foundation
 import SSH

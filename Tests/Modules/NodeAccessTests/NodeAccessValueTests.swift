@@ -1,4 +1,4 @@
-// The parts that need no machine.
+// The tests in this file need no test machine.
 import SSH
 import Synchronization
 import Testing

@@ -3,7 +3,7 @@ import Testing
 
 @testable import NodeAccess
 
-/// A file that is read on a node, with sudo where that is needed.
+/// Tests reading a file on a node, with sudo if needed.
 struct NodeFileReadingTests {
     @Test func `the first existing file is read exactly, or the error lists all paths`() async throws {
         try await SSHTestNode.run { node in

@@ -5,10 +5,10 @@ import Testing
 
 @testable import NodeAccess
 
-/// A node leaves its cluster and joins it again, on a machine whose cluster programs stand in.
+/// Tests that a node leaves its cluster and joins it again. The Kubernetes programs are fakes.
 @Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct NodeReplaceTests {
-    /// Keeps what kubeadm keeps of a node, and what it read of its settings.
+    /// A fake kubeadm that changes the same node files as the real one, and saves a copy of its join configuration.
     private static let kubeadm = """
         test "$1" != version || { echo v1.36.2; exit 0; }
         test "$1" != init || { cat /var/lib/kubeadm-errors >&2; exit 1; }
@@ -27,7 +27,7 @@ struct NodeReplaceTests {
         esac
         """
 
-    /// The old Node is Ready once more if the file /run/ready is there.
+    /// A fake kubectl. If the file /run/ready exists, it reports the old Node as Ready one more time.
     private static let kubectl = """
         case "$*" in
         *"get node node-1"*)
@@ -75,7 +75,7 @@ struct NodeReplaceTests {
             #expect(settings.contains("certificateKey") == (role != .worker))
             #expect(settings.hasSuffix("\njoined-run\n"))
             let second = try await machine.perform()
-            // etcd is asked each time, where there is one.
+            // The etcd step runs every time on a node that has etcd.
             let again = second.filter { $0.outcome != .alreadyDone }
             #expect(again.map(\.name) == (role == .worker ? [] : ["etcd counts on this node"]), "\(second.lines)")
             #expect(try await machine.calls().isEmpty)
@@ -165,7 +165,7 @@ struct NodeReplaceTests {
         }
     }
 
-    /// Two real members of etcd, and what makes this machine the third, as kubeadm does it: a learner.
+    /// Shell code for two real etcd members, and for adding this machine as a learner, as kubeadm does.
     private static let etcd = """
         start() {
             client=http://127.0.79.1$1:2379 peer=http://127.0.79.1$1:2380

@@ -1,11 +1,12 @@
-// Root installs what lies in a folder of the node, so the ready playbooks take nothing that others may change.
+// Root installs packages from a folder on the node. The built-in playbooks must reject files that other users can
+// change.
 import Config
 import Rollout
 import Testing
 
 @Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct PackageFolderPlaybookTests {
-    /// What is wrong with a folder, how it came to be so, and what the refusal names.
+    /// Each case has a description, the command that makes the folder unsafe, and the expected part of the error.
     private static let faults = [
         ("a file of another user", "chown nobody \(folder)/one.deb", "change \(folder)/one.deb: "),
         ("a file that others may write", "chmod o+w \(folder)/one.deb", "change \(folder)/one.deb: "),

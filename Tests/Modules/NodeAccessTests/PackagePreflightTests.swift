@@ -1,4 +1,4 @@
-// Each kind of trouble with packages is named before any node leaves service, and what only looks like one is not.
+// Tests that each package problem is reported before any node leaves service, without false alarms.
 import Config
 import TestSupport
 import Testing
@@ -7,11 +7,11 @@ import Testing
 
 @Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct PackagePreflightTests {
-    /// A defect, the codes that the checks must report, and the shell that removes it. The files of /source are restored
-    /// in any case.
+    /// The shell code that causes a defect, the expected finding codes, and the shell code that removes it. /source is
+    /// always restored.
     private typealias PackageDefect = (plant: String, codes: [String], mend: String)
 
-    /// The machine has the packages `one`, `other` and `kubelet`. /source has an update of `one`.
+    /// Checks each defect on a machine with the packages `one`, `other` and `kubelet`. /source has an update of `one`.
     private func expect(
         _ playbook: String,
         with manager: PackageManager,

@@ -1,4 +1,4 @@
-// A practice machine with a real package manager, small packages made on the spot, and a package source of its own.
+// A disposable machine with a real package manager, small generated packages, and its own package repository.
 import Testing
 
 @testable import NodeAccess
@@ -7,11 +7,12 @@ enum PackageManager: String, CaseIterable {
     case apt, dnf, zypper
 }
 
-/// Each property and function is a piece of shell for ``PracticeMachine/command(_:)``.
+/// Shell scripts that build and install test packages. Run them with ``DisposableMachine/command(_:)``.
 struct PackageScripts {
     let manager: PackageManager
 
-    /// Runs a playbook on a machine that has no packages yet. The databases of this system would only cost time.
+    /// Runs `body` with a playbook on a machine whose package database is empty. The host's database would only slow
+    /// the test down.
     static func run(
         _ playbook: String,
         with manager: PackageManager,
@@ -38,11 +39,11 @@ struct PackageScripts {
         """
     }
 
-    /// Makes a package with one file, which is a script that prints the version.
+    /// Builds a package with one file: a script that prints the version.
     ///
     /// - Parameters:
-    ///   - path: of that file, `/usr/bin/NAME` by default. Below /etc it is a configuration file.
-    ///   - field: one more line for the package's head, in the words of its format.
+    ///   - path: the path of that file, `/usr/bin/NAME` by default. Under /etc, it is a configuration file.
+    ///   - field: an additional header line, in the syntax of the package format.
     func make(
         _ name: String,
         _ version: String,
@@ -83,7 +84,8 @@ struct PackageScripts {
         return file + (manager == .apt ? deb : rpm)
     }
 
-    /// Makes a kernel as its system does: for apt a package with a name of its own, on which a second one depends.
+    /// Builds a kernel package as the distribution does. For apt, this is a versioned package and a metapackage that
+    /// depends on it.
     func makeKernel(_ number: Int, in folder: String) -> String {
         let path = "/boot/vmlinuz-6.1.0-\(number)-lab"
         guard manager == .apt else {
@@ -95,7 +97,8 @@ struct PackageScripts {
             + make("linux-image-lab", "6.1.\(number)", in: folder, needs: name)
     }
 
-    /// Installs the packages of a folder. A kernel among them is from before the boot, and asks for no reboot.
+    /// Installs the packages in a folder. A kernel among them counts as installed before the boot, so it requires no
+    /// reboot.
     func install(_ folder: String) -> String {
         "\(manager == .apt ? "dpkg --install" : "rpm --install") \(folder)/* >/dev/null; rm -f /boot/vmlinuz-*\n"
     }
@@ -117,7 +120,7 @@ struct PackageScripts {
         }
     }
 
-    /// Makes the folder /source the machine's package source.
+    /// Makes the folder /source the machine's package repository.
     var publish: String {
         guard manager == .apt else {
             return """
@@ -138,7 +141,7 @@ struct PackageScripts {
             """
     }
 
-    /// Leaves the database as an update does that is killed half-way. apt's is killed by a script of its package.
+    /// Leaves the package database in the state after a killed update. For apt, the package's own script kills dpkg.
     var interrupt: String {
         guard manager == .apt else {
             return make("half", "1", in: "/half", path: "/opt/half-1") + make("half", "2", in: "/half")
@@ -152,13 +155,13 @@ struct PackageScripts {
             """
     }
 
-    /// What people do after ``interrupt``.
+    /// Repairs the database after ``interrupt``, as an administrator would.
     var finish: String { manager == .apt ? "dpkg --configure -a\n" : "rpm --erase half-1\n" }
     var interruptedCode: String { manager == .apt ? "dpkg-interrupted" : "rpm-interrupted" }
-    /// The ending of a new configuration file that waits beside a changed one.
+    /// The file extension of a new configuration file that is installed next to a modified one.
     var newEnding: String { manager == .apt ? "dpkg-dist" : "rpmnew" }
 
-    /// Lets systemctl say that every unit starts this program.
+    /// Makes the fake systemctl report that every unit starts this program.
     static func unit(starting program: String) -> String {
         """
         sed -i '2i case "$*" in *ExecStart*) echo "ExecStart={ path=\(program) ; argv[]=\(program) ; }"; exit ;; esac' \\
@@ -169,6 +172,6 @@ struct PackageScripts {
 }
 
 extension PlaybookPreflightResult {
-    /// The codes of all findings, each once and sorted.
+    /// The sorted, distinct codes of all findings.
     var sortedCodes: [String] { Set(findings.map(\.code)).sorted() }
 }

@@ -4,12 +4,12 @@ import Testing
 
 @testable import NodeAccess
 
-/// The playbooks for k3s and RKE2. Both programs and systemd are stand-ins; etcd, tar and rpm are real.
+/// Tests the playbooks for k3s and RKE2. Both programs and systemd are fakes; etcd, tar and rpm are real.
 @Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct RancherUpgradeTests {
     private static let folder = "/var/lib/evenkeel/packages"
 
-    /// A unit is a file in /units with the lines of `systemctl show`.
+    /// A fake systemctl. Each unit is a file in /units with the output of `systemctl show`.
     private static let systemctl = """
         case $1 in
         show) test ! -e /fail/staying || date +MainPID=%N; grep -s "^$3=" "/units/${4%.service}" || : ;;
@@ -18,7 +18,8 @@ struct RancherUpgradeTests {
         esac
         """
 
-    /// `release FOLDER PRODUCT VERSION` makes the files of a release, and `unit NAME PROGRAM [OPTIONS]` an installation.
+    /// Shell functions: `release FOLDER PRODUCT VERSION` creates the files of a release, and `unit NAME PROGRAM
+    /// [OPTIONS]` creates an installation.
     private static let functions = #"""
         program() {
             mkdir -p "${1%/*}"
@@ -46,7 +47,7 @@ struct RancherUpgradeTests {
         mkdir -p \#(folder); cd \#(folder)
         """#
 
-    /// The tools of a system with SELinux, whose policy knows both programs.
+    /// Fake SELinux tools, for a policy that covers both k3s and RKE2.
     private static let labels = """
         log /usr/local/bin/chcon '*'; log /usr/local/bin/restorecon '*'
         printf '#!/bin/sh\\necho system_u:object_r:container_runtime_exec_t:s0\\n' >/usr/local/bin/matchpathcon

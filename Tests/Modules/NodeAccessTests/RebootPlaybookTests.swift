@@ -1,4 +1,4 @@
-// When the ready playbooks reboot a machine, and what would keep it from coming back.
+// Tests when the built-in playbooks reboot a machine, and what could prevent it from coming back.
 import Rollout
 import Testing
 
@@ -19,13 +19,13 @@ struct RebootPlaybookTests {
             #expect(try await machine.calls().isEmpty)
             try await machine.command("touch /boot/vmlinuz-999.1.0")
             #expect(try await machine.needs().outcome == .done)
-            // No service is asked, so the playbook also fits k0s, MicroK8s and hosts without a kubelet.
+            // The playbook checks no service, so it also works for k0s, MicroK8s and hosts without a kubelet.
             #expect(try await machine.perform().lines == ["reboot: done"])
             #expect(try await machine.calls() == ["reboot"])
-            // As after the boot: the mark names the one before.
+            // Simulate the state after the reboot: the marker file has the previous boot ID.
             try await machine.command("echo before >/var/lib/evenkeel/reboot-run")
             #expect(try await machine.perform(["FORCE": "yes"]).lines == ["reboot: alreadyDone"])
-            // As if the kernel were older than the machine's start.
+            // Simulate a kernel that was installed before the last boot.
             try await machine.installFake("echo \"1 $3\"", for: "stat")
             #expect(try await machine.needs().outcome == .alreadyDone)
         }

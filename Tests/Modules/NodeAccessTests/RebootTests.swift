@@ -1,4 +1,4 @@
-// Reboots of a machine whose boot id is a file.
+// Tests reboots of a machine whose boot ID is a file.
 import Config
 import Execution
 import Rollout
@@ -9,20 +9,20 @@ import Testing
 @testable import NodeAccess
 
 @Suite struct RebootTests {
-    /// A step with a reboot, and what comes of it. The boot id is `old` at first.
+    /// A step with a reboot, and its expected result. The initial boot ID is `old`.
     struct RebootScenario: Sendable, CustomTestStringConvertible {
         let testDescription: String
-        /// What is otherwise than usual.
+        /// Changes the default node or step.
         var given: @Sendable (SSHTestNode, inout PlaybookStep) throws -> Void = { _, _ in }
-        /// The boot id from which a reboot was announced before.
+        /// The boot ID that an earlier process recorded before its reboot.
         var rebootedFrom: String?
-        /// False where the run is stopping, or the node was skipped.
+        /// False if the run is stopping, or the node was skipped.
         var mayRetry = true
-        /// What happens on the machine during a wait, by its number.
+        /// The actions on the machine during a wait, indexed by the number of the wait.
         var during: [Int: @Sendable (SSHTestNode) throws -> Void] = [:]
-        /// Scripts, the announcement with its boot id, and the reboot command, in their order.
+        /// The expected order of the scripts, the recorded boot ID, and the reboot command.
         var trace: String
-        /// In seconds, within a limit of 61.
+        /// The expected waits, in seconds. The reboot timeout is 61 seconds.
         var waits: [Int] = []
         var report = StepReport(name: "s", outcome: .done)
     }
@@ -32,7 +32,7 @@ import Testing
     private static let forbidden =
         "echo 'Call to Reboot failed: Operation denied due to active block inhibitor' >&2; exit 1"
 
-    /// The usual reboot command, with the machine's own `systemctl`, and what systemd-inhibit(1) lists.
+    /// Uses the default reboot command, with a fake `systemctl` and a fake `systemd-inhibit`.
     private static func systemd(_ node: SSHTestNode, says answer: String) throws {
         try node.install(answer, as: "systemctl")
         try node.install("echo 'apt   0 root 9 apt-get shutdown Packages are installed block'", as: "systemd-inhibit")

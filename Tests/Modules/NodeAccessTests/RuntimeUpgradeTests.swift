@@ -1,4 +1,4 @@
-// containerd-upgrade and docker-upgrade on real apt, dnf and zypper. The programs in the packages are stand-ins.
+// Tests containerd-upgrade and docker-upgrade with real apt, dnf and zypper. The programs in the packages are fakes.
 import Rollout
 import TestSupport
 import Testing
@@ -40,7 +40,7 @@ struct RuntimeUpgradeTests {
         }
     }
 
-    /// As much of containerd as the checks ask: its version, and its configuration as it has read it.
+    /// A fake containerd that prints only what the checks need: its version and its parsed configuration.
     private static func containerd(_ version: String) -> String {
         """
         test "$*" = "config dump" || { echo containerd v\(version); exit; }
@@ -49,7 +49,7 @@ struct RuntimeUpgradeTests {
         """
     }
 
-    /// The machine has containerd 1.7.27 on hold, and the input FILE is the package of another version.
+    /// Runs `body` on a machine with containerd 1.7.27 on hold. The input FILE is the package of `version`.
     private func withContainerd(
         _ version: String,
         _ manager: PackageManager,

@@ -1,4 +1,4 @@
-// An sshd as a machine to run steps on.
+// An sshd that acts as a machine for playbook steps.
 import Config
 import Execution
 import Foundation
@@ -12,14 +12,17 @@ import Testing
 
 @testable import NodeAccess
 
-/// Its scripts have a folder of their own as `~`, and find the programs of `~/bin` first. Its boot id is in `~/boot`.
+/// A test node whose scripts have their own folder as `~`, with `~/bin` first on the `PATH`. The boot ID is in
+/// `~/boot`.
 final class SSHTestNode: Sendable {
     let host: TestSSHServer
     private let state: Mutex<(options: SSHNodeShell.Options, shells: [SSHNodeShell])>
 
+    /// Starts the node and runs `body`.
+    ///
     /// - Parameters:
-    ///   - lines: go into its sshd_config before the rest.
-    ///   - isOverlaid: whether it sees a copy of this system, of which nothing remains.
+    ///   - lines: lines for the start of the sshd configuration.
+    ///   - isOverlaid: true to run the sshd on a temporary overlay of the test system.
     static func run(
         _ lines: [String] = [],
         isOverlaid: Bool = false,
@@ -61,7 +64,7 @@ final class SSHTestNode: Sendable {
         try write("old\n", to: "boot")
     }
 
-    /// In a mount namespace of its own: what is written goes to memory, but for the folder for temporary files.
+    /// Mounts an overlay in a private mount namespace. All writes go to memory, except those to the temporary folder.
     private static let overlay = """
         set -e
         mkdir -p "$1/system"
@@ -75,7 +78,7 @@ final class SSHTestNode: Sendable {
         exec chroot "$PWD/root" "$@"
         """
 
-    /// For the shells that are made from now on.
+    /// The options for shells that are created from now on.
     var options: SSHNodeShell.Options {
         get { state.withLock { $0.options } }
         set { state.withLock { $0.options = newValue } }
@@ -93,20 +96,20 @@ final class SSHTestNode: Sendable {
     func exists(_ name: String) -> Bool { FileManager.default.fileExists(atPath: path(name)) }
     func write(_ text: String, to name: String) throws { try Data(text.utf8).write(to: URL(filePath: path(name))) }
 
-    /// Puts a shell script into the folder that scripts look in first.
+    /// Installs a shell script in `~/bin`, which is first on the `PATH`.
     func install(_ script: String, as name: String) throws {
         try write("#!/bin/sh\n\(script)\n", to: "bin/\(name)")
         chmod(path("bin/\(name)"), 0o755)
     }
 
-    /// A new one, which is closed with the node.
+    /// Returns a new shell, which is closed together with the node.
     func shell(time: any WallClock = AutoAdvancingClock()) -> SSHNodeShell {
         let shell = SSHNodeShell(options, time: time, on: MultiThreadedEventLoopGroup.singleton)
         state.withLock { $0.shells.append(shell) }
         return shell
     }
 
-    /// Performs one step with a shell of its own.
+    /// Runs one step in a new shell.
     func perform(
         _ step: PlaybookStep,
         _ variables: [String: String] = [:],
@@ -126,8 +129,8 @@ final class SSHTestNode: Sendable {
             )
     }
 
-    /// From here on the login user counts as another one than root, and has a sudo that does what the real one does with
-    /// -S, -n and -p. It writes its arguments to `~/calls`.
+    /// Treats the login user as non-root, and installs a fake sudo that supports -S, -n and -p. The fake logs its
+    /// arguments in `~/calls`.
     ///
     /// - Parameter wanted: the password that sudo asks for; nil for none.
     func useSudo(wanting wanted: String?, given: String?) throws {
@@ -173,7 +176,7 @@ extension SSHNodeShell {
     }
 }
 
-/// Gives up after half a minute.
+/// Polls until the condition is true, for at most about 30 seconds.
 func wait(until isSo: () throws -> Bool) async throws {
     for _ in 0..<3_000 {
         if try isSo() { return }
@@ -181,7 +184,7 @@ func wait(until isSo: () throws -> Bool) async throws {
     }
 }
 
-/// A shell line that kills the server's end of the connection it runs on, as a broken link would.
+/// A shell script that kills the server's end of its own SSH connection, to simulate a network failure.
 let cutConnection = """
     pid=$$
     while :; do

@@ -1,4 +1,4 @@
-// Check, run, verify and undo on a real sshd. Text from outside never becomes a part of a shell line.
+// Tests check, run, verify and undo on a real sshd. External text must never become part of a shell command.
 import Config
 import Execution
 import Rollout
@@ -26,7 +26,7 @@ import Testing
         }
     }
 
-    /// A step, why it fails, and its output where that matters.
+    /// Each case has a step, the expected failure, and the expected output if that matters.
     private static let failures: [(PlaybookStep, String, String?)] = [
         (.init(name: "s", run: "exit 3"), "exit status 3", ""),
         (.init(name: "s", run: "false; true"), "exit status 1", ""),

@@ -3,11 +3,11 @@ import Testing
 
 @testable import NodeAccess
 
-/// An upgrade with a way back, on a machine whose apt and dpkg are real and whose cluster programs stand in.
+/// Tests an upgrade that can be rolled back. The test machine has real apt and dpkg, and fake cluster programs.
 @Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct TwoStepUpgradeTests {
-    /// Makes the API server's manifest of what the cluster's settings say, as kubeadm does. The new version also
-    /// removes flags of the kubelet.
+    /// A fake kubeadm that writes the API server's manifest from the cluster configuration. The new version also
+    /// removes the kubelet's flags.
     private static func kubeadm(_ version: String) -> String {
         """
         if test "$1" = version; then echo "v\(version)"; exit 0; fi
@@ -94,7 +94,7 @@ struct TwoStepUpgradeTests {
             try await step("trial", to: Self.trial)
             try await step("confirm", to: "\(Self.image):v1.36.2\nKubernetes v1.36.2\n")
             #expect(try await machine.calls().contains(apply))
-            // Done once, nothing of it is done again but what harms nothing.
+            // A second `confirm` repeats only harmless steps.
             try await step("confirm", to: "\(Self.image):v1.36.2\nKubernetes v1.36.2\n")
             #expect(try await !machine.calls().contains { $0.hasPrefix("kubeadm") })
         }

@@ -1,4 +1,4 @@
-// os-patch and service-reboot from beginning to end, on real apt, dnf and zypper.
+// Runs the playbooks os-patch and service-reboot end to end, with real apt, dnf and zypper.
 import Rollout
 import Testing
 
@@ -6,8 +6,8 @@ import Testing
 
 @Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct UpdatePlaybookTests {
-    /// A machine with a changed configuration file and a package on hold, and in the folder an update for each package,
-    /// a new kernel, and a package that the machine does not have.
+    /// Gives the machine a changed configuration file and a held package. Fills `folder` with an update for each
+    /// package, a new kernel, and a package that is not installed.
     private func prepareUpdates(on machine: DisposableMachine, _ site: PackageScripts, in folder: String) async throws {
         let versions = [(1, "/old"), (2, folder)].map { number, folder in
             site.make("one", "\(number)", in: folder, path: "/etc/one.conf")
@@ -121,7 +121,7 @@ struct UpdatePlaybookTests {
             }
             try await machine.command(site.make("one", "1", in: "/source") + site.install("/source"))
             try await expectUnknown("the machine has no package source")
-            // Nothing listens on this port, and apt alone would only warn of it.
+            // Nothing listens on this port. By default, apt only prints a warning for that.
             try await machine.command(
                 "echo 'deb [trusted=yes] http://127.0.0.1:1/ ./' >/etc/apt/sources.list\n"
                     + "echo 'Acquire::Retries 0; Acquire::http::Proxy DIRECT;' >/etc/apt/apt.conf.d/quick"
@@ -148,7 +148,7 @@ struct UpdatePlaybookTests {
     {
         try await PackageScripts.run("os-patch", with: .apt) { machine, site in
             try await prepareUpdates(on: machine, site, in: "/source")
-            // fcntl(2) with F_SETLK, as apt does it. Whoever waits ends the holder.
+            // Locks with fcntl(2) and F_SETLK, as apt does. The fake `sleep` kills the lock holder.
             let hold = """
                 rm -f /run/held
                 setsid perl -e 'open F, "+>", "/var/lib/apt/lists/lock" or die;

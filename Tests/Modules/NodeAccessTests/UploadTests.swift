@@ -1,4 +1,4 @@
-// A step's files, on a real sshd.
+// Tests the file uploads of a playbook step against a real sshd.
 import Config
 import Foundation
 import Rollout
@@ -68,7 +68,7 @@ import Testing
             let again = try await shell.stage([good, step(bringing: "file", to: "b")], on: node.target, variables: [:])
             #expect(again.files.map(\.outcome) == [.present])
             #expect(again.failure == "s: upload: `b` is no absolute path of a file")
-            // What is not here any more cannot be sent again.
+            // Deletes the local file, so the step can only succeed with the staged copy.
             try FileManager.default.removeItem(atPath: node.path("file"))
             #expect(try await shell.perform(good, on: node.target).failure == nil)
             #expect(try node.text("dir/file") == "content")

@@ -1,9 +1,10 @@
-/// Tries every order and every place for the pods of a puzzle, with rules written down once more.
+/// Tries every node order and every pod placement of a `RandomRuleCluster`, with an independent implementation of the
+/// rules.
 struct BruteForceSolver {
     private let puzzle: RandomRuleCluster
     private let nodes: Int
     private var seen: Set<Int> = []
-    /// The most nodes that leave in any order.
+    /// The maximum number of nodes that can be drained, over all orders.
     private(set) var maxDrainableNodes = 0
 
     init(_ puzzle: RandomRuleCluster) {
@@ -12,7 +13,7 @@ struct BruteForceSolver {
         explore(puzzle.home, left: (1 << nodes) - 1, recreated: 0)
     }
 
-    /// - Parameter renewed: the pods that have been made anew, and ask for what their templates say.
+    /// - Parameter recreated: A bit set of the pods that were recreated, and so have the requests of their templates.
     private mutating func explore(_ home: [Int], left: Int, recreated: Int) {
         if maxDrainableNodes == nodes { return }
         var key = left << home.count | recreated
@@ -26,7 +27,7 @@ struct BruteForceSolver {
 
     private func contains(_ wave: Int, _ node: Int) -> Bool { wave >> node & 1 == 1 }
 
-    /// What the neediest node needs; nil where limits or budgets forbid the wave.
+    /// The eviction rounds that the slowest node of the wave needs. Nil if the zone limit or a PDB forbids the wave.
     private func rounds(_ home: [Int], _ wave: Int) -> Int? {
         if let limit = puzzle.perZone {
             for zone in 0...1 {
@@ -79,12 +80,12 @@ struct BruteForceSolver {
         }
     }
 
-    /// Whether every node of the wave holds those that wait for it, as they are made anew.
+    /// True if every node of the wave can fit the replacements of the pods that wait for it.
     private func fitsOnReturn(_ home: [Int], _ wave: Int, _ recreated: Int) -> Bool {
         home.indices.allSatisfy { !contains(wave, home[$0]) || hasCapacity(home, home[$0], recreated, for: $0) }
     }
 
-    /// Whether those that wait find on their nodes what they need beside them once all nodes are back.
+    /// True if the affinity and topology spread of all waiting pods are satisfied once all nodes are back.
     private func satisfiesRulesOnReturn(_ home: [Int], _ wave: Int) -> Bool {
         let waiting = home.indices.filter { contains(wave, home[$0]) }
         let all = Array(home.indices)
@@ -105,7 +106,8 @@ struct BruteForceSolver {
         return true
     }
 
-    /// Whether nobody who waits is robbed of its place: each node has room for all that might come there, or these are all alike.
+    /// True if no waiting pod can lose its node to another. Each node must fit all pods that might come there, or these
+    /// pods must be interchangeable.
     private func fitsInAnyOrder(_ home: [Int], _ wave: Int, _ recreated: Int) -> Bool {
         let waiting = home.indices.filter { contains(wave, home[$0]) }
         func reaches(_ pod: Int, _ node: Int) -> Bool {
@@ -127,8 +129,10 @@ struct BruteForceSolver {
         }
     }
 
-    /// Its node takes it back, and nothing of its budget leaves other nodes, nor more than it allows this one, unless the pod is
-    /// the last to go.
+    /// True if the pod can return to its node and its PDB allows the wait.
+    ///
+    /// No pod of that PDB may leave another node of the wave. The PDB must allow all evictions from this node at once,
+    /// unless this pod is evicted last.
     private func mayWaitForNode(_ pod: Int, _ before: [Int], _ wave: Int) -> Bool {
         let app = puzzle.apps[puzzle.app[pod]]
         if let zone = app.volumeZone, zone != puzzle.zones[before[pod]] { return false }
@@ -137,7 +141,7 @@ struct BruteForceSolver {
             && matchingPods.allSatisfy { before[$0] == before[pod] }
     }
 
-    /// Pods that wait for their node when all others of their budget have left it one after another.
+    /// The pods that wait for their node after all other pods of their PDB have left it one at a time.
     private func lastToLeave(_ before: [Int], _ home: [Int], _ leaving: [Int]) -> [Int] {
         leaving.filter { pod in
             let app = puzzle.apps[puzzle.app[pod]]
@@ -145,7 +149,7 @@ struct BruteForceSolver {
         }
     }
 
-    /// A pod waits though another node could take it, the rest being as it is.
+    /// True if a pod waits although another node could take it, with all other placements unchanged.
     private func hasNeedlessWait(_ before: [Int], _ home: [Int], _ wave: Int, _ rounds: Int, _ recreated: Int) -> Bool {
         home.indices.contains { pod in
             guard contains(wave, home[pod]) else { return false }
@@ -174,7 +178,8 @@ struct BruteForceSolver {
         return load <= RandomRuleCluster.capacity
     }
 
-    /// Pods that wait are in the way of others on their node, and of use to nobody.
+    /// Checks the inter-pod rules. A waiting pod still blocks other pods on its node, but does not satisfy their
+    /// affinity.
     private func isAllowed(_ before: [Int], _ home: [Int], _ wave: Int, _ rounds: Int) -> Bool {
         let leaving = home.indices.filter { contains(wave, before[$0]) }
         for pod in leaving {
@@ -223,7 +228,8 @@ struct BruteForceSolver {
         return (counts[domain(home[pod], topology)] ?? 0) - (counts.values.min() ?? 0) <= 1
     }
 
-    /// Whether a pod of the app is in the zone at any time: more of them move within it than may go at once.
+    /// True if the domain always has a pod of the workload, because more pods move within it than the PDB allows at
+    /// once.
     private func keepsOne(
         _ app: Int,
         _ topology: RandomRuleCluster.Topology,
@@ -259,6 +265,7 @@ struct BruteForceSolver {
 }
 
 extension RandomRuleCluster.WorkloadSpec {
-    /// Its budget lets one pod go at a time, and any of them could be the last: their volumes are alike.
+    /// True if the PDB allows one eviction at a time. Any pod can then be the last, because all have the same kind of
+    /// volume.
     fileprivate var leavesOneByOne: Bool { allowed == 1 }
 }

@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Small clusters in a few words: workers `w-1`, `w-2`, …, workloads whose pods are `NAME-1`, `NAME-2`, … in `shop`.
+/// Builds small test clusters. Workers are named `w-1`, `w-2` and so on. Pods are named `NAME-1`, `NAME-2` and so on,
+/// in the namespace `shop`.
 struct ClusterBuilder {
     var nodes: [Node] = []
     var pods: [Pod] = []
@@ -49,14 +50,14 @@ struct ClusterBuilder {
         )
     }
 
-    /// The nodes `cp-1` to `cp-3`.
+    /// Adds the control-plane nodes `cp-1` to `cp-3`.
     mutating func addControlPlane(version: Version? = nil) {
         for number in 1...3 { addNode("cp-\(number)", isControlPlane: true, version: version) }
     }
 
-    /// One pod on each of `places`, in that order; as many replicas unless said otherwise.
+    /// Adds a workload with one pod on each of the given nodes, in order. `replicas` defaults to the number of pods.
     ///
-    /// - Parameter change: done to every pod.
+    /// - Parameter change: Applied to every pod.
     mutating func addWorkload(
         _ name: String,
         kind: String = "Deployment",
@@ -79,19 +80,19 @@ struct ClusterBuilder {
         }
     }
 
-    /// A pod without a controller.
+    /// Adds a pod without a controller.
     mutating func addPod(_ name: String, on node: String) {
         pods.append(Pod(id: shop(name), labels: ["app": name], node: node, requests: Resources(cpu: 100, pods: 1)))
     }
 
-    /// A pod that the kubelet runs from a file, as `etcd`.
+    /// Adds a static pod, such as `etcd`.
     mutating func addStaticPod(_ name: String, on node: String, ready: Bool = true) {
         let id = PodID(namespace: "kube-system", name: "\(name)-\(node)")
         let owner = OwnerReference(kind: "Node", name: node)
         pods.append(Pod(id: id, node: node, ready: ready, owner: owner, isMirror: true))
     }
 
-    /// A budget for the pods of the workload `app`.
+    /// Adds a PDB for the pods of the workload `app`.
     mutating func addBudget(
         _ name: String,
         app: String,
@@ -117,7 +118,7 @@ struct ClusterBuilder {
 }
 
 extension Cluster {
-    /// Workers `w-1` to `w-COUNT`, and what `build` adds.
+    /// A cluster with the workers `w-1` to `w-COUNT` and the objects that `build` adds.
     static func with(nodes count: Int, _ build: (inout ClusterBuilder) -> Void = { _ in }) -> Cluster {
         var builder = ClusterBuilder()
         for number in 0..<count { builder.addNode("w-\(number + 1)") }
@@ -126,17 +127,17 @@ extension Cluster {
     }
 }
 
-/// Of a pod, a budget or a claim.
+/// The ID of a pod, a PDB or a claim in the namespace `shop`.
 func shop(_ name: String) -> PodID { PodID(namespace: "shop", name: name) }
 
-/// Of Kubernetes 1.
+/// The Kubernetes version 1.`minor`.`patch`.
 func v(_ minor: Int, _ patch: Int? = nil) -> Version { Version(major: 1, minor: minor, patch: patch) }
 
 extension Pod {
-    /// Lets it run on its own node only.
+    /// Restricts the pod to its current node.
     mutating func pin() { nodeSelector = [hostKey: node ?? ""] }
 
-    /// Its controller makes another one in its place.
+    /// Makes the replacement pod differ from this pod by `change`.
     mutating func changeReplacement(_ change: (inout Pod) -> Void) {
         var next = self
         change(&next)
@@ -145,7 +146,7 @@ extension Pod {
 }
 
 extension DisruptionBudget.Status {
-    /// For three healthy pods of which two must stay.
+    /// The status of a PDB with three healthy pods, of which two must stay available.
     static func ofThree(allowed: Int, isCurrent: Bool = true) -> Self {
         .init(disruptionsAllowed: allowed, currentHealthy: 3, desiredHealthy: 2, expectedPods: 3, isCurrent: isCurrent)
     }

@@ -4,7 +4,7 @@ import Testing
 
 @testable import Planning
 
-/// What a run asks of the surroundings of its nodes must have the same answer as in the whole cluster.
+/// A run verifies a wave on the relevant part of the cluster only. The result must be the same as on the whole cluster.
 struct ClusterSubsetRuleTests {
     private static let now = Instant(milliseconds: 0)
 
@@ -12,7 +12,7 @@ struct ClusterSubsetRuleTests {
         PlanVerifier(cluster: cluster, policy: policy, request: PlanRequest(purpose: .maintenance))
     }
 
-    /// A wave of one or two nodes, each of their pods on some node by chance.
+    /// A wave of one or two nodes, with a random target node for each pod.
     private func wave(in cluster: Cluster, _ random: inout SplitMix) -> Wave {
         let names = cluster.nodes.map(\.name).shuffled(using: &random)
         let leaving = Array(names.prefix(Int.random(in: 1...2, using: &random)))

@@ -4,9 +4,9 @@ import Testing
 
 @testable import Planning
 
-/// Databases, whose primary hands over to a replica when its node leaves.
+/// Tests databases whose primary switches over to a replica when its node is drained.
 struct DatabasePrimaryTests {
-    /// A database on four of six nodes, whose first pod leads.
+    /// Six nodes, of which four run a database. The first pod is the primary.
     private static func cluster(primaryOn node: String) -> Cluster {
         Cluster.with(nodes: 6) { builder in
             let others = ["w-1", "w-2", "w-3", "w-4"].filter { $0 != node }
@@ -28,7 +28,7 @@ struct DatabasePrimaryTests {
         #expect(plan.waves.count == Self.planIgnoringPrimaries(cluster, maxOut).waves.count)
     }
 
-    /// As with three servers of k3s. The node whose controller manager leads comes last whatever runs there.
+    /// This is like a k3s cluster with three servers. The node with the leading controller manager always comes last.
     @Test(
         arguments: [([], ["cp-2", "cp-3", "cp-1"]), (["cp-2"], ["cp-3", "cp-1", "cp-2"])] as [(Set<String>, [String])]
     )
@@ -85,7 +85,7 @@ struct DatabasePrimaryTests {
 }
 
 extension Plan {
-    /// How often databases switch over if the first other pod of a database takes over each time.
+    /// The number of switchovers in the plan, if the first remaining replica always becomes the new primary.
     fileprivate func switchovers(on cluster: Cluster) -> Int {
         var homes = Dictionary(uniqueKeysWithValues: cluster.pods.map { ($0.id, $0.node ?? "") })
         var leaders = cluster.pods.filter(\.isPrimary).reduce(into: [:]) { $0[$1.workload] = $1.id }

@@ -4,7 +4,7 @@ import Testing
 
 @testable import Planning
 
-/// What the index finds is what looking at all nodes finds.
+/// Compares the index with a linear search over all nodes.
 struct FreeCapacityIndexTests {
     @Test(arguments: [129, 256, 257, 1000, 4097])
     func `the index finds the first node with enough free capacity after random updates`(nodes: Int) {

@@ -18,7 +18,7 @@ import Testing
         return builder.cluster
     }
 
-    /// With which the verifier finds nothing wrong.
+    /// Plans an upgrade and expects that the verifier accepts the plan.
     private func upgrade(
         _ cluster: Cluster,
         to target: String,

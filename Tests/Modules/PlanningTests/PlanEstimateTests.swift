@@ -61,7 +61,7 @@ import Testing
         overlapping.overlapsWaves = true
         var plan = plan(.maintenance, nodes: ["w-1", "w-3", "w-2"])
         plan.policy.maxOut = .count(2)
-        // At best two are out at a time; at worst one, as in the widest wave.
+        // At best, two nodes are in maintenance at a time. At worst only one is, as in the largest wave.
         #expect(overlapping.estimate(of: plan, in: cluster) == TimeEstimate(low: 150 + 1, high: 200 + 200 + 400 + 2))
         plan.waves[0].isCanary = true
         #expect(overlapping.estimate(of: plan, in: cluster) == TimeEstimate(low: 101 + 101, high: 202 + 600 + 2))

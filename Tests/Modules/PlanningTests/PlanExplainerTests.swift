@@ -4,7 +4,7 @@ import Testing
 @testable import Planning
 
 @Suite struct PlanExplainerTests {
-    /// A plan by hand, so that what it could have done better is known.
+    /// Builds a plan by hand, so that the test knows which better alternatives exist.
     private func plan(
         _ waves: [[String]],
         _ moves: [PlannedMove] = [],
@@ -36,7 +36,8 @@ import Testing
         #expect(found.map(reason) == Array(repeating: "max-out: it is full: 1 of 1 nodes allowed out", count: 2))
     }
 
-    /// Four workers, the first in zone a and the second in zone b, with pods of so many cores, and where these go.
+    /// The first worker is in zone a and the second in zone b. The arguments are the cores of each pod and its target
+    /// node.
     @Test(
         arguments: [
             (
@@ -74,7 +75,7 @@ import Testing
         let cluster = Cluster.with(nodes: 4) { $0.addWorkload("a", on: ["w-1"]) }
         let plan = plan([["w-2"], ["w-1", "w-3"], ["w-4"]], [move("a-1", "w-1", "w-2")])
         let found = alternatives(plan, cluster, "w-1")
-        // The pod goes to w-3 or w-4, which have not had their turn: it moves twice, in one wave the fewer.
+        // The pod goes to w-3 or w-4, which are drained later. The pod moves twice, but the plan has one wave fewer.
         let cost = try #require(possible(found.first), "\(found)")
         #expect(cost.waves == -1 && cost.evictions >= 0 && cost.nodesLeftOut == 0, "\(cost)")
     }

@@ -47,7 +47,7 @@ import Testing
 
     private static let plainest = Plan([], PlanRequest(purpose: .maintenance), MaintenancePolicy(defaultBudget: nil))
 
-    /// Every key that a plan file may have.
+    /// A plan with the optional keys of a plan file.
     private static let fullest = Plan(
         request: PlanRequest(purpose: .replace(node: "w-1", with: "w-9"), skippedNodes: ["w-7", "w-8"]),
         policy: MaintenancePolicy(

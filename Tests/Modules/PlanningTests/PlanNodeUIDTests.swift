@@ -3,7 +3,7 @@ import Testing
 
 @testable import Planning
 
-/// Names of nodes are those of many clusters; their UIDs are not.
+/// A plan recognizes its cluster by node UIDs, because many clusters have the same node names.
 @Suite struct PlanNodeUIDTests {
     private static func cluster(_ uids: [String]) -> Cluster {
         var builder = ClusterBuilder()

@@ -4,9 +4,9 @@ import Testing
 
 @testable import Planning
 
-/// Compares with the fewest waves that trying everything finds, on clusters small enough for that.
+/// Compares the planner's number of waves with the minimum from a brute-force search, on small clusters.
 @Suite struct PlannerBruteForceTests {
-    /// Nodes of equal size, pods of some cores each, workloads of which some may be down at once.
+    /// A random cluster with nodes of equal size, pods of one or two cores, and a PDB for each workload.
     private struct SmallCluster {
         var nodes = 4
         var maxOut = 2
@@ -55,9 +55,9 @@ import Testing
             var left: Set<Int>
         }
 
-        /// The fewest waves for as many nodes as can leave at all; nil where some never can.
+        /// The minimum number of waves that drains all nodes. Nil if some node can never be drained.
         ///
-        /// - Parameter inMoreRounds: whether a wave may have more rounds than its neediest node needs.
+        /// - Parameter inMoreRounds: True if a wave may have more rounds than any single node of it needs.
         func fewestWaves(inMoreRounds: Bool) -> Int? {
             var states: Set<State> = [State(home: home, left: Set(0..<nodes))]
             var seen = states
@@ -95,7 +95,7 @@ import Testing
             return allowed.indices.allSatisfy { count($0, on: wave) <= max(1, rounds) * allowed[$0] }
         }
 
-        /// Every way to place the pods of the wave so that none costs its new node a further round.
+        /// Visits every placement of the wave's pods that adds no eviction round to a target node.
         private func spread(
             _ home: [Int],
             _ wave: Set<Int>,

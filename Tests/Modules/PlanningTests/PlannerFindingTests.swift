@@ -6,7 +6,8 @@ import Testing
 
 @Suite struct PlannerFindingTests {
 
-    /// The rule and status of a budget for three pods, how many of them are unready, whether those go free, and the obstacle.
+    /// The arguments are the rule and status of a PDB for three pods, the number of unready pods, whether unready pods
+    /// may always be evicted, and the expected obstacle.
     @Test(
         arguments: [
             (.maxUnavailable(.count(1)), nil, 0, false, nil),
@@ -14,10 +15,11 @@ import Testing
             (.minAvailable(.count(3)), nil, 0, false, .impossibleBudget),
             (.minAvailable(.count(4)), nil, 0, false, .impossibleBudget),
             (.minAvailable(.percent(100)), nil, 0, false, .impossibleBudget),
-            // Rounded up to all, and to one.
+            // Percentages are rounded up: 67 % is all three pods, and 1 % is one pod.
             (.minAvailable(.percent(67)), nil, 0, false, .impossibleBudget),
             (.maxUnavailable(.percent(1)), nil, 0, false, nil),
-            // Unready pods hold each other; the others are spent though unready ones are free; all are unready and free.
+            // Three cases: unready pods block each other; only the unready pod may be evicted; all pods are unready and
+            // may be evicted.
             (.minAvailable(.count(2)), nil, 2, false, .unhealthyPods),
             (.minAvailable(.count(2)), nil, 1, true, .exhaustedBudget),
             (.minAvailable(.count(1)), nil, 3, true, nil),
@@ -36,7 +38,7 @@ import Testing
             builder.addWorkload("web", on: ["w-1", "w-2", "w-3"])
             let unhealthy: DisruptionBudget.UnhealthyPodEviction = alwaysAllow ? .alwaysAllow : .ifHealthyBudget
             builder.addBudget("guard", app: "web", rule, unhealthy: unhealthy, status: status)
-            // The last pods fail first, so that the pod on w-1 is healthy unless all are not.
+            // The last pods fail first, so the pod on w-1 is healthy unless all pods are unready.
             for number in 0..<unready { builder["web-\(3 - number)"].ready = false }
         }
         #expect(plan.obstacles.map(\.rule) == (obstacle.map { [$0] } ?? []))
@@ -55,7 +57,7 @@ import Testing
         }.check(["w-2"], [finding])
     }
 
-    /// So many pods of a kind, each on its own of six nodes, and how many of the last are broken.
+    /// Each pod runs on its own node, out of six. The last `broken` pods are not Ready.
     @Test(arguments: [
         ("Deployment", 3, 1, ["w-1", "w-2", "w-3", "w-4", "w-5", "w-6"], ["broken-pod -: shop/web-3"]),
         ("StatefulSet", 3, 1, ["w-3", "w-4", "w-5", "w-6"], ["spent-budget w-1: repair it if", "spent-budget w-2"]),
@@ -83,7 +85,8 @@ import Testing
     @Test func `each pod without a controller gets its own finding`() {
         plan(of: 3) {
             $0.addPod("shell", on: "w-1")
-            // As `kubectl debug node` leaves one behind: nobody says that it may come back.
+            // Like a pod that `kubectl debug node` leaves behind. No warning about its toleration is expected, because
+            // no controller recreates it.
             $0.addPod("debugger", on: "w-1")
             $0["debugger"].tolerations = [Toleration(key: nil, exists: true)]
         }.check(
@@ -166,7 +169,7 @@ import Testing
         #expect(fix(.maxUnavailable(.count(1))) == waitAdvice)
     }
 
-    /// Pods that keep apart, or bind a port, on all nodes but the fourth, if there is one.
+    /// Pods with anti-affinity or a host port run on w-1 to w-3. Only a fourth node could take another replica.
     @Test(arguments: [3, 4], [true, false])
     func `adding a replica is suggested only if a node could run it`(nodes: Int, bindsPort: Bool) {
         func fix(replicas: Int, minAvailable: Int) -> String? {
@@ -187,12 +190,12 @@ import Testing
         let lowering = "lower minAvailable to 2, as another replica would find no place on another node"
         let raising = "raise the replicas to 4 (with an autoscaler: its minReplicas), or lower minAvailable"
         #expect(fix(replicas: 3, minAvailable: 3) == (nodes == 3 ? lowering : raising))
-        // Who has followed the wrong advice has a pod that finds no place.
+        // A user who has already added a replica now has an unschedulable pod.
         let waitAdvice = "wait until its pods are healthy, or add a replica"
         #expect(fix(replicas: 4, minAvailable: 3) == (nodes == 3 ? lowering : waitAdvice))
     }
 
-    /// A run lets them go down with their node if they come back, as far as their budget does.
+    /// If such pods return to the cordoned node, a run lets them go down with it, as far as their PDB allows.
     @Test(arguments: [1, 2]) func `pods that tolerate a cordon are a warning only if they cannot all be down`(
         allowed: Int
     ) {

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Planning
 
-/// Findings of rules between pods, volumes and ports, each with its numbers, and of workloads that are down while pods move.
+/// Tests the findings about inter-pod rules, volumes and host ports, and about workloads that are down during a drain.
 @Suite struct PlannerInterPodRuleTests {
     @Test func `no node can be replaced if each node has one replica with anti-affinity`() {
         let finding =
@@ -66,7 +66,8 @@ import Testing
         )
     }
 
-    /// Neither steps of a workflow that end by themselves nor pods that wait for their node are told to keep a lower budget.
+    /// A lower PDB limit is not suggested for workflow steps that end by themselves, or for pods that wait for their
+    /// node.
     @Test(
         arguments: [
             (.maxUnavailable(.percent(100)), "", true), (.minAvailable(.count(0)), "", true),
@@ -100,7 +101,7 @@ import Testing
         }.check(["w-1"], ["wide-budget -: all 2 pods of Deployment shop/web leave w-1 at once"])
     }
 
-    /// The one on w-2 is told to go, as after a scale-down, and w-3 has no room.
+    /// The cache pod on w-2 is terminating, as after a scale-down, and w-3 has too little free capacity.
     @Test func `a terminating pod does not satisfy pod affinity`() {
         let plan = plan(of: 4, nodes: ["w-1"]) {
             $0.addWorkload("cache", on: ["w-2", "w-3"], replicas: 1)
@@ -122,7 +123,7 @@ import Testing
         #expect(odd.last?.message.hasSuffix("(and 2 more like it)") == true)
     }
 
-    /// Two pods on w-1 that claim `data`; on w-2 there is no room for both.
+    /// Plans a drain of w-1, where two pods use the claim `data`. The node w-2 cannot fit both.
     private func database(_ volumes: [Volume], missing: Set<Cluster.ObjectKind> = []) -> Plan {
         var scenario = PlacementScenario()
         (scenario.volumes, scenario.missingKinds) = (volumes, missing)

@@ -4,7 +4,7 @@ import Testing
 
 @testable import Planning
 
-/// What holds of every plan, on clusters by chance; the argument is the seed.
+/// Checks properties of every plan on random clusters. The argument is the seed.
 @Suite struct PlannerPropertyTests {
     private func plans(_ seed: Int) -> [(cluster: Cluster, plan: Plan)] {
         (0..<5).map { turn in
@@ -46,7 +46,7 @@ import Testing
         for (turn, (cluster, first)) in plans(seed).enumerated() {
             #expect(again[turn].plan == first, "seed \(seed), turn \(turn)")
             var plan = first
-            // Budgets come before the pods that they hold.
+            // Waives twice, because the obstacles of pods appear only after their PDBs are waived.
             for _ in 0..<2 {
                 var policy = plan.policy
                 policy.waivers += plan.obstacles.compactMap { found in

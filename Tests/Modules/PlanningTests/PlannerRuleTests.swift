@@ -4,7 +4,7 @@ import Testing
 
 @testable import Planning
 
-/// Plans of small clusters with rules between pods, held against trying everything; the argument is a block of seeds.
+/// Compares plans with a brute-force search, on small clusters with inter-pod rules. The argument is a block of seeds.
 @Suite struct PlannerRuleTests {
     private static let blocks = 0..<TestThoroughness.cases(2, of: 40)
     private static let seedsInBlock = 55
@@ -25,12 +25,12 @@ import Testing
             let plan = plan(puzzle, cluster)
             #expect(plan.violations(on: cluster).isEmpty, "seed \(seed)")
             #expect(plan.nodes.count == BruteForceSolver(puzzle).maxDrainableNodes, "seed \(seed)")
-            // A third of them is enough for what takes as many plans again as there are obstacles.
+            // Checks only every third seed, because this needs one more plan for each obstacle.
             if seed.isMultiple(of: 3) { expectRealObstacles(of: plan, puzzle, cluster, seed: seed) }
         }
     }
 
-    /// A node without its obstacles can leave.
+    /// Expects that removing a node's obstacles makes this node, or more nodes in total, drainable.
     private func expectRealObstacles(of plan: Plan, _ puzzle: RandomRuleCluster, _ cluster: Cluster, seed: Int) {
         for node in Set(plan.obstacles.compactMap(\.node)).sorted() {
             let findings = plan.obstacles.filter { $0.node == node }
@@ -41,7 +41,7 @@ import Testing
         }
     }
 
-    /// The same cluster without the rules that the node's obstacles name; nil where nothing is named.
+    /// The same cluster without the rules that the findings name. Nil if there are no findings.
     private func cleared(_ cluster: Cluster, of findings: [Finding]) -> Cluster? {
         if findings.isEmpty { return nil }
         let rules = Set(findings.map(\.rule))
@@ -83,7 +83,7 @@ import Testing
 }
 
 extension Pod {
-    /// Without the rules about other pods that obstacles name.
+    /// The pod without the inter-pod constraints that `rules` names.
     fileprivate func cleared(of rules: Set<Finding.Rule>) -> Pod {
         var pod = self
         if rules.contains(.podAntiAffinity) { pod.podAntiAffinity = [] }

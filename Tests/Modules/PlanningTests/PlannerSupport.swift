@@ -3,7 +3,7 @@ import Testing
 
 @testable import Planning
 
-/// A plan with everything that a test mostly does not care for.
+/// Plans one hop, with defaults for the options that most tests do not need.
 func plan(
     _ cluster: Cluster,
     maxOut: Int = 1,
@@ -20,7 +20,7 @@ func plan(
     return hop(cluster, policy, PlanRequest(purpose: purpose, nodeNames: nodes), effort: effort)
 }
 
-/// By the planner of one hop, without what that of a campaign adds.
+/// Plans with `HopPlanner` alone, without the steps that `Planner` adds.
 func hop(
     _ cluster: Cluster,
     _ policy: MaintenancePolicy,
@@ -34,7 +34,7 @@ func hop(
 }
 
 extension Plan {
-    /// A plan by hand.
+    /// Builds a plan by hand.
     init(
         _ waves: [Wave],
         _ request: PlanRequest = PlanRequest(purpose: .maintenance),
@@ -45,11 +45,13 @@ extension Plan {
         self.init(request: request, policy: policy, createdAt: now, waves: waves, findings: [], bounds: bounds)
     }
 
+    /// Checks the plan's nodes and findings.
+    ///
     /// - Parameters:
-    ///   - leaving: those that the plan takes, by name.
-    ///   - wanted: all findings of the rules that are named here, each as `RULE NODE` or `RULE NODE: PART … ANOTHER PART`, the
-    ///     parts being of its severity, message and fix.
-    ///   - absent: rules without a finding.
+    ///   - leaving: The planned nodes, sorted by name.
+    ///   - wanted: All findings of the rules named here, as `RULE NODE` or `RULE NODE: PART … ANOTHER PART`. Each part
+    ///     must occur in the severity, message or fix.
+    ///   - absent: Rules that must have no finding.
     func check(_ leaving: [String], _ wanted: [String] = [], without absent: [Finding.Rule] = []) {
         #expect(nodes.sorted() == leaving)
         #expect(absent.allSatisfy { finding($0) == nil }, "\(findings)")
@@ -71,7 +73,7 @@ extension Plan {
         }
     }
 
-    /// What the verifier holds against the plan.
+    /// The violations that the verifier finds in the plan.
     func violations(on cluster: Cluster) -> [PlanViolation] {
         PlanVerifier(cluster: cluster, policy: policy, request: request).violations(of: self)
     }
@@ -81,7 +83,8 @@ extension Plan {
     func nodes(_ rule: Finding.Rule) -> [String] { findings.filter { $0.rule == rule }.compactMap(\.node) }
 }
 
-/// The plan for `w-1` to `w-COUNT` and what `build` adds, with which the verifier finds nothing wrong.
+/// Plans for the workers `w-1` to `w-COUNT` and the objects that `build` adds. Expects that the verifier accepts the
+/// plan.
 func plan(
     of count: Int,
     maxOut: Int = 1,
@@ -122,7 +125,7 @@ extension Waiver {
 }
 
 extension Cluster {
-    /// As if a Service selected the pods of all workloads that have one pod and no budget, and no others.
+    /// A copy in which all single-pod workloads without a PDB form one service group.
     var withServiceGroup: Cluster {
         let singles = workloads.values.filter { workload in
             workload.id.keepsReplicas && workload.replicas == 1
@@ -136,7 +139,7 @@ extension Cluster {
     }
 }
 
-/// Small clusters by chance, the same for the same seed.
+/// Generates small random clusters. The same seed gives the same cluster.
 struct RandomClusterGenerator {
     private var generator: SeededGenerator
     private var builder = ClusterBuilder()
@@ -145,9 +148,9 @@ struct RandomClusterGenerator {
 
     private mutating func below(_ bound: Int) -> Int { Int(generator.next() % UInt64(bound)) }
 
-    /// 4 to 10 nodes in three zones, some of them control plane, and workloads with budgets of all kinds.
+    /// Makes 4 to 10 nodes in three zones, some of them control-plane nodes, and workloads with all kinds of PDBs.
     ///
-    /// - Parameter serversCarry: the control plane runs ordinary pods, too, as in small clusters of k3s.
+    /// - Parameter controlPlaneRunsPods: True if the control plane also runs ordinary pods, as in small k3s clusters.
     mutating func make(controlPlaneRunsPods: Bool = false) -> Cluster {
         let members = controlPlaneRunsPods ? 3 : [0, 0, 1, 3][below(4)]
         let name = controlPlaneRunsPods ? "x" : "cp"

@@ -3,13 +3,13 @@ import Testing
 
 @testable import Planning
 
-/// Upgrades to v1.36 by one hop.
+/// Tests upgrades to v1.36 in one hop.
 @Suite struct PlannerUpgradeTests {
     private static let target = v(36)
 
     /// - Parameters:
-    ///   - controlPlane: the versions of `cp-1`, `cp-2`, …
-    ///   - workers: those of `w-1`, `w-2`, …
+    ///   - controlPlane: The versions of `cp-1`, `cp-2` and so on.
+    ///   - workers: The versions of `w-1`, `w-2` and so on.
     private func plan(
         _ controlPlane: String,
         _ workers: String,
@@ -38,7 +38,7 @@ import Testing
     }
 
     @Test(arguments: [
-        // Nodes at the target, all of them, and beyond it.
+        // Some nodes are at the target; all nodes are at the target; one node is newer.
         ("1.36.0", "1.36.2 1.35.0", ["w-2"], ["already-there cp-1", "already-there w-1"]),
         ("1.36.0", "1.36.2", [], ["nothing-to-do -: note"]),
         ("1.36.0", "1.37.0 1.35.9", ["w-2"], ["version-skew w-1"]),
@@ -47,7 +47,7 @@ import Testing
             "1.34.1", "1.34.1", [],
             ["version-skew cp-1: v1.36 is 2 minors ahead … upgrade to 1.35 first", "control-plane-first w-1"]
         ),
-        // A worker four minors behind holds the control plane, and both say why.
+        // A worker that is four minors behind blocks the control plane, and both get a finding.
         (
             "1.35.0", "1.35.0 1.32.7", [],
             [

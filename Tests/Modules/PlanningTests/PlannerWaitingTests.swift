@@ -3,7 +3,7 @@ import Testing
 
 @testable import Planning
 
-/// Pods that no other node takes while theirs is out, and that come back with it.
+/// Tests pods that fit on no other node and stay Pending until their own node is back.
 @Suite struct PlannerWaitingTests {
     @Test(arguments: [nil, 1]) func `three nodes with one anti-affine replica each are drained one at a time`(own: Int?)
     {
@@ -24,7 +24,8 @@ import Testing
         #expect(plan.waves.flatMap(\.moves).allSatisfy { $0.to != $0.from })
     }
 
-    /// The first one starts on `w-2`, which has room for no second; that one could then return to `w-1` no more.
+    /// The first pod would start on `w-2`, which cannot fit a second pod. Affinity would then keep the second pod from
+    /// returning to `w-1`.
     @Test(arguments: ["pair", "cache"])
     func `no pod waits for its node while the one that it needs starts elsewhere`(needed: String) {
         let cluster = Cluster.with(nodes: 2) { builder in
@@ -48,7 +49,7 @@ import Testing
         )
     }
 
-    /// `w-3` keeps the zone `b` in the count, and takes no pod.
+    /// `w-3` keeps the zone `b` an eligible domain, but cannot fit a pod.
     @Test(arguments: [true, false])
     func `the last pod on a cordoned node counts in a spread unless that honours taints`(honoursTaints: Bool) {
         let cluster = Cluster.with(nodes: 3) { builder in
@@ -129,7 +130,7 @@ import Testing
         #expect(finding.message.contains("it waits for w-1 and is away"), "\(finding.message)")
     }
 
-    /// Either it may run on its own node only, or another workload has the room on the other one.
+    /// The pod is either pinned to its node, or another workload fills the other node.
     @Test(arguments: [Finding.Rule.pinnedPod, .noCapacity])
     func `a waived obstacle reports how long the only pod of a workload is down`(rule: Finding.Rule) {
         let cluster = Cluster.with(nodes: 2) {
@@ -141,7 +142,7 @@ import Testing
         #expect(plan.finding(rule)?.outage == "for \(Self.time)")
     }
 
-    /// A waiver lets the node take part, and its cordon is not lifted afterwards.
+    /// A waiver includes the node in the plan, but the node stays cordoned afterwards.
     @Test(arguments: ["run-1", "kim@bastion"]) func `no pod waits for a node that others keep cordoned`(owner: String) {
         let cluster = Cluster.with(nodes: 2) {
             $0.addPinned("db", on: ["w-1"])
@@ -169,12 +170,12 @@ import Testing
 }
 
 extension ClusterBuilder {
-    /// Pods of `db` on these nodes, no two of which may share one.
+    /// Adds pods of `db` on these nodes, with anti-affinity by hostname.
     fileprivate mutating func addAntiAffinePods(on nodeNames: [String]) {
         addWorkload("db", on: nodeNames) { $0.podAntiAffinity = [term("db", hostKey)] }
     }
 
-    /// Pods that may run only where they are, and a budget where `allowed` is given.
+    /// Adds pods that can run only on their current nodes, and a PDB if `allowed` is given.
     fileprivate mutating func addPinned(
         _ name: String,
         kind: String = "StatefulSet",

@@ -16,7 +16,7 @@ import Testing
         return hop(cluster, policy, PlanRequest(purpose: purpose, nodeNames: nodes), at: 1_000)
     }
 
-    /// A way to be stuck, the waiver that helps, and where the pod ends up.
+    /// An obstacle, the subject of its waiver, and the node where the pod ends up.
     struct ObstacleCase: Sendable, CustomTestStringConvertible {
         var rule: Finding.Rule
         var subject: String
@@ -46,7 +46,7 @@ import Testing
         ObstacleCase(rule: .barePod, subject: "shop/debug", target: "w-1") { $0.addPod("debug", on: "w-1") },
         ObstacleCase(rule: .barePod, subject: "w-1", target: "w-1") { $0.addPod("debug", on: "w-1") },
         ObstacleCase(rule: .pinnedPod, subject: "shop/db-1", target: "w-1") {
-            // It would not wait by itself, as its successor has to run before it ends.
+            // The pod may not wait without a waiver, because its replacement must run before it stops.
             $0.addWorkload("db", on: ["w-1"]) { pod in
                 pod.pin()
                 pod.waitsForReplacement = true
@@ -82,8 +82,8 @@ import Testing
         #expect(!proposed.isEmpty && agreed.obstacles.isEmpty && agreed.nodes == ["w-1"])
     }
 
-    /// Both replicas are on the only node of their kind. While one waits for it, the budget would keep the other there, unless
-    /// nobody asked for it.
+    /// Both replicas are on the only node that fits them. While one waits for the node, a PDB of 1 blocks the other.
+    /// The default budget does not block it.
     @Test(arguments: [nil, 1, 2]) func `no waiver is suggested if the PDB has to allow more disruptions`(own: Int?) {
         let cluster = Cluster.with(nodes: 2) {
             $0[node: "w-1"].labels["gpu"] = "yes"
@@ -108,7 +108,7 @@ import Testing
         #expect(plan.obstacles.first?.message.contains("its next pod asks for more than that node has") == true)
     }
 
-    /// Its node has another label than it had, or a new taint, or somebody has cordoned it.
+    /// The node has lost a label, has a new taint, or has an external cordon.
     @Test(arguments: ["label", "taint", "cordon"])
     func `no waiver lets a pod wait for a node that does not take it back`(change: String) throws {
         let cluster = Cluster.with(nodes: 2) {
@@ -126,7 +126,7 @@ import Testing
             "cordon": "w-1, which stays cordoned",
         ]
         #expect(obstacle.message.hasSuffix("it cannot wait for \(causes[change] ?? "")"), "\(obstacle.message)")
-        // The verifier judges for itself.
+        // The verifier finds the same problem independently.
         plan.waves = [Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [move("db-1", "w-1", "w-1")])]
         let violations: [String: PlanViolation.DestinationNodeViolation] = [
             "label": .nodeSelector, "taint": .taint(Taint(key: "new", effect: .noSchedule)), "cordon": .unschedulable,

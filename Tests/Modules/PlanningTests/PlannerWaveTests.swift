@@ -4,7 +4,7 @@ import Testing
 @testable import Planning
 
 @Suite struct PlannerWaveTests {
-    /// Four workers with one pod of `web` each but the last.
+    /// Four workers, of which the first three each run one pod of `web`.
     private func web(maxUnavailable: Int) -> Cluster {
         .with(nodes: 4) {
             $0.addWorkload("web", on: ["w-1", "w-2", "w-3"])
@@ -49,7 +49,7 @@ import Testing
         #expect(plan(cluster, maxOut: 2, defaultBudget: nil, nodes: ["w-1", "w-2"]).waves.map(\.rounds) == [1])
     }
 
-    /// Two pools of three nodes. In one of them any first move gives another node two pods of the same workload.
+    /// There are two pools of three nodes. In pool a, any first move puts two pods of the same workload on one node.
     @Test(arguments: [(1, 6), (2, 3), (3, 2), (4, 2)])
     func `an unavoidable extra round does not add a wave`(maxOut: Int, waves: Int) {
         let plan = plan(of: 6, maxOut: maxOut) { builder in
@@ -108,7 +108,7 @@ import Testing
     }
 
     @Test func `a placed pod gets another target so that a second pod fits`() {
-        // The gpu pod fits on w-3 alone; the big one is placed first and takes w-3, the tighter of the two, before it.
+        // The GPU pod fits only on w-3. The big pod is placed first and takes w-3, because that is the tighter fit.
         let plan = plan(of: 2, nodes: ["w-1"]) { builder in
             let small = Resources(cpu: 2000, memory: 1 << 33, pods: 10, extended: ["example.com/gpu": 1])
             builder.addNode("w-3", allocatable: small)

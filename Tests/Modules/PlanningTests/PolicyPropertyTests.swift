@@ -6,10 +6,10 @@ import Testing
 @testable import EvenkeelCommands
 @testable import Planning
 
-/// Random clusters with random settings for every key of `policy`. The plans come from the planner alone, without the fallback to an
-/// earlier draft, so each fault of the search shows.
+/// Plans random clusters with random values for every key of `policy`. There is no fallback to an earlier draft, so
+/// every bug of the search shows.
 struct PolicyPropertyTests {
-    /// For each key of `policy`, values as they stand in the settings file.
+    /// Sample values for each key of `policy`, as written in the settings file.
     private static let values: [String: [String]] = [
         "maxOut": ["1", "2", "3", "4", "5", "50%"],
         "perZone": ["", "", "1", "2", "50%"],
@@ -72,7 +72,7 @@ struct PolicyPropertyTests {
         let text: String
         let plan: Plan
 
-        /// - Parameter minors: how far the upgrade goes; 0 for a maintenance.
+        /// - Parameter minors: The number of minor versions to upgrade. 0 means maintenance without an upgrade.
         init(seed: UInt64, minors: Int) throws {
             var random = RandomClusterGenerator(seed: seed)
             var generator = SeededGenerator(seed: seed + 1_000_000)

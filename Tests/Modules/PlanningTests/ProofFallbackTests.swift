@@ -3,9 +3,9 @@ import Testing
 
 @testable import Planning
 
-/// What happens if the verifier refuses the best draft. A stricter proof stands in for a fault of the search.
+/// Tests the fallback after the verifier rejects the best draft. A stricter verifier simulates a bug in the search.
 struct ProofFallbackTests {
-    /// The PDB keeps the nodes apart in the first drafts. A later step of the search merges their waves.
+    /// In the first drafts, the PDB puts the nodes into separate waves. A later step of the search merges these waves.
     private let cluster = Cluster.with(nodes: 4) {
         $0.addWorkload("web", on: ["w-1", "w-2"])
         $0.addBudget("web", app: "web", .maxUnavailable(.count(1)))

@@ -2,14 +2,14 @@ import ClusterModel
 
 @testable import Planning
 
-/// A cluster of three or four nodes and a few pods with rules about one another, by chance from a seed.
+/// A random cluster of three or four nodes and a few pods with inter-pod rules, generated from a seed.
 struct RandomRuleCluster {
     enum Topology: String {
         case host = "kubernetes.io/hostname"
         case zone = "topology.kubernetes.io/zone"
     }
 
-    /// What the pods of one workload ask for.
+    /// The requests and scheduling rules of one workload's pods.
     struct WorkloadSpec {
         var size = 1
         var allowed = 1
@@ -18,13 +18,13 @@ struct RandomRuleCluster {
         var spread: Topology?
         var honorsTaints = false
         var bindsPort = false
-        /// Where its volume can be reached.
+        /// The zone of the workload's volume. Nil if the workload has no zonal volume.
         var volumeZone: Int?
-        /// What its template asks for, where that is not what its pods were given.
+        /// The cores that the pod template requests. Nil if the template has the same requests as the running pods.
         var template: Int?
-        /// Each of its pods has a volume of its own that a driver attaches.
+        /// True if each pod has its own volume that a CSI driver attaches.
         var hasDisk = false
-        /// Each of its pods claims a device.
+        /// True if each pod claims a device.
         var hasDevice = false
     }
 
@@ -32,14 +32,14 @@ struct RandomRuleCluster {
 
     var zones: [Int] = []
     var apps: [WorkloadSpec] = []
-    /// By pod.
+    /// Indexed by pod: the index of its workload in `apps`.
     var app: [Int] = []
     var home: [Int] = []
     var maxOut = 1
     var perZone: Int?
-    /// Volumes that a node attaches at most; nil for any number.
+    /// The maximum number of attached volumes per node. Nil if there is no limit.
     var diskLimit: Int?
-    /// By node.
+    /// Indexed by node: the number of devices.
     var devices: [Int] = []
 
     init(seed: UInt64) {
@@ -76,7 +76,7 @@ struct RandomRuleCluster {
         if below(3) == 0 { addDevices(below(count), spare: zones.map { _ in below(2) }) }
     }
 
-    /// At first no node has more than it may.
+    /// Gives each pod of the workload a volume. Raises the limit so that no node exceeds it at the start.
     private mutating func addDisks(limit: Int, _ app: Int) {
         let counts = zones.indices.map { node in home.indices.count { home[$0] == node && self.app[$0] == app } }
         apps[app].hasDisk = true
@@ -126,7 +126,8 @@ struct RandomRuleCluster {
                 builder.volumes.append(Volume(claim: shop(name), binding: .bound(volume: name), topology: zones))
             }
         }
-        // A workload of which one pod is wanted is not to be down for want of room; that rule is tried by itself.
+        // Disables the rule that a single-replica workload must not be down for lack of capacity. That rule has its own
+        // tests.
         builder.workloads = builder.workloads.map { $0.replicas == 1 ? Workload(id: $0.id) : $0 }
         if let diskLimit { builder.volumeLimits = names.mapValues { _ in ["disk": diskLimit] } }
         if !devices.isEmpty { builder.devices.capacity = names.mapValues { ["card": Int64(devices[$0])] } }

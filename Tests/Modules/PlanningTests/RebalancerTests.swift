@@ -10,7 +10,7 @@ struct RebalancerTests {
         return Array(IteratorSequence(rebalancing).prefix(100))
     }
 
-    /// `w-1` is full of pods whose replicas stand on `w-2`, and `w-3` is empty.
+    /// Three workloads each have one pod on `w-1` and one on `w-2`. The node `w-3` is empty.
     private func unbalancedCluster(_ change: (inout ClusterBuilder) -> Void = { _ in }) -> Cluster {
         .with(nodes: 3) { builder in
             for app in ["a", "b", "c"] { builder.addWorkload(app, on: ["w-1", "w-2"]) }
@@ -88,7 +88,7 @@ struct RebalancerTests {
             for (name, zone) in [("w-1", "a"), ("w-2", "b"), ("w-3", "b")] { builder.addNode(name, zone: zone) }
             for app in ["a", "b", "c"] { builder.addWorkload(app, on: ["w-1", "w-2"]) }
         }
-        // Only those may go to zone b that are there already.
+        // Only pods that are already in zone b may move to `w-3`.
         #expect(moves(cluster).allSatisfy { $0.from == "w-2" })
         #expect(!moves(cluster).isEmpty)
     }
@@ -136,7 +136,7 @@ struct RebalancerTests {
 }
 
 extension [String] {
-    /// The first two, beginning elsewhere for each letter.
+    /// Two consecutive elements. The start position depends on `letter`.
     fileprivate func shuffledBy(_ letter: String) -> [String] {
         let start = Int(letter.utf8.first ?? 0)
         return (0..<2).map { self[(start + $0) % count] }

@@ -3,13 +3,13 @@ import Testing
 
 @testable import Planning
 
-/// Workloads of one pod each that stand behind one Service, such as a quorum of three StatefulSets.
+/// Tests service groups: single-pod workloads behind one Service, such as a quorum of three StatefulSets.
 struct ServiceGroupTests {
     private static let name = "StatefulSet shop/a and 2 others"
 
-    /// Four nodes, and the pods of `a`, `b` and `c` on these.
+    /// A cluster of four nodes, with the pods of `a`, `b` and `c` on the given nodes.
     ///
-    /// - Parameter pinned: they run on no other node.
+    /// - Parameter pinned: True if each pod can run only on its current node.
     private func quorum(on nodeNames: [String], pinned: Bool = false) -> Cluster {
         let cluster = Cluster.with(nodes: 4) { builder in
             for (name, nodeName) in zip(["a", "b", "c"], nodeNames) {

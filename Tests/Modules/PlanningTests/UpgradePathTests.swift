@@ -3,7 +3,7 @@ import Testing
 
 @testable import Planning
 
-/// A path as text: hops by `VERSION:CONTROL-PLANE/WORKERS`.
+/// Tests upgrade paths. Each hop is written as `VERSION:CONTROL-PLANE/WORKERS`.
 @Suite struct UpgradePathTests {
     private static func upgradingNodes(_ text: String, _ prefix: String) -> [UpgradePath.UpgradingNode] {
         zip(1..., text.split(separator: " ")).map { number, version in
@@ -24,29 +24,29 @@ import Testing
     }
 
     @Test(arguments: [
-        // One minor, or a patch: one hop.
+        // A patch upgrade, or an upgrade by one minor, needs one hop.
         ("1.36.2", "1.35.1", "1.35.1 1.35.0", ["v1.36.2:c1/w1,w2"]),
         ("1.36.2", "1.36.1", "1.36.1 1.35.0", ["v1.36.2:c1/w1,w2"]),
-        // Three minors: workers go once.
+        // Three minors: the workers are upgraded once.
         ("1.31", "1.28.3", "1.28.3", ["v1.29:c1/", "v1.30:c1/", "v1.31:c1/w1"]),
         ("1.31.4", "1.28 1.28", "1.28 1.29", ["v1.29:c1,c2/", "v1.30:c1,c2/", "v1.31.4:c1,c2/w1,w2"]),
-        // Four minors: one stop, as late and as high as can be.
+        // Four minors: the workers get one intermediate version, as late and as high as possible.
         ("1.32", "1.28", "1.28", ["v1.29:c1/", "v1.30:c1/", "v1.31:c1/w1", "v1.32:c1/w1"]),
-        // Two minors of lag before 1.28.
+        // Before 1.28, a kubelet may be only two minors behind.
         ("1.27", "1.24", "1.24", ["v1.25:c1/", "v1.26:c1/w1", "v1.27:c1/w1"]),
         ("1.28", "1.25", "1.25", ["v1.26:c1/", "v1.27:c1/", "v1.28:c1/w1"]),
-        // Old workers hold the control plane at once.
+        // Workers that are too old are upgraded before the control plane.
         ("1.31", "1.30", "1.27 1.30", ["v1.30:/w1", "v1.31:c1/w1,w2"]),
-        // Only those stop that must, and those for whom a stop is none the more.
+        // A worker gets an intermediate version only if it must, or if that adds no upgrade to its total.
         ("1.32", "1.29", "1.28 1.29", ["v1.30:c1/", "v1.31:c1/w1", "v1.32:c1/w1,w2"]),
         ("1.33", "1.29", "1.28 1.29", ["v1.30:c1/", "v1.31:c1/w1,w2", "v1.32:c1/", "v1.33:c1/w1,w2"]),
         ("1.37", "1.32", "1.30 1.32", ["v1.33:c1/w1", "v1.34:c1/", "v1.35:c1/w1,w2", "v1.36:c1/", "v1.37:c1/w1,w2"]),
-        // A control plane of several minors closes ranks first.
+        // A control plane with mixed minors is first brought to one minor.
         ("1.31", "1.29 1.30 1.30", "1.29", ["v1.30:c1/", "v1.31:c1,c2,c3/w1"]),
         ("1.31.2", "1.31.2 1.30.1", "1.31.2", ["v1.31.2:c2/"]),
-        // No control plane of its own: one hop, whatever the distance.
+        // A managed control plane: one hop, however far the target is.
         ("1.31", "", "1.26 1.29", ["v1.31:/w1,w2"]),
-        // Nothing to do, downgrades and unknown versions are for the findings.
+        // Up-to-date nodes, downgrades and unknown versions are reported later, as findings.
         ("1.31", "1.31.1", "1.31.0", []),
         ("1.31", "1.32.0", "1.30.0", ["v1.31:c1/w1"]),
         ("1.31", "? 1.29", "? 1.29", ["v1.30:c2/", "v1.31:c1,c2/w1,w2"]),
@@ -61,7 +61,7 @@ import Testing
         #expect(try Self.path(target, controlPlane, workers).hops.map(Self.text) == expected)
     }
 
-    /// What the skew policy says, written down once more: along every path it holds at every step.
+    /// Checks every step of random paths against an independent implementation of the version skew policy.
     @Test func `no step of any path breaks the skew policy, and every node arrives`() throws {
         var generator = SeededGenerator(seed: 20)
         func below(_ bound: Int) -> Int { Int(generator.next() % UInt64(bound)) }
@@ -102,7 +102,7 @@ import Testing
         return Array(servers.values) + Array(kubelets.values)
     }
 
-    /// By trying out every choice of stops for one worker.
+    /// Compares with a brute-force search over all intermediate versions of one worker.
     @Test(arguments: 20..<34, 1..<9)
     func `a worker is upgraded as few times as the skew policy allows`(start: Int, distance: Int) throws {
         let target = start + distance

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Planning
 
-/// Who may leave beside nodes that are out, by every rule but that of room.
+/// Tests which nodes may start while other nodes are in maintenance. All rules apply except capacity.
 struct VerifierAdmissionTests {
     private func admissible(
         _ candidates: [String],

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Planning
 
-/// What `VerifierSchedulerTests` does not come upon by chance, or hardly.
+/// Tests affinity cases that the random `VerifierSchedulerTests` rarely or never generate.
 struct VerifierAffinityTests {
     @Test(arguments: affinityCases + selfAffinityCases + antiAffinityCases)
     func `affinity needs a matching pod in the domain, and anti-affinity applies both ways`(example: PlacementCase) {
@@ -53,7 +53,7 @@ struct VerifierAffinityTests {
         topologyKey: zoneKey
     )
 
-    /// `web` seeks its own kind; `web-1` and `web-2` stand on `w-1`.
+    /// Cases in which the pods of `web` have affinity to each other. `web-1` and `web-2` start on `w-1`.
     static let selfAffinityCases: [PlacementCase] = [
         moving("the first of its kind, and another beside it", ["web-1": "w-1>w-3", "web-2": "w-1>w-4"]) {
             $0.addSelfAffinity()
@@ -138,7 +138,8 @@ struct VerifierAffinityTests {
         }.expecting(antiAffinityViolation("web-1", "w-4", from: "db-1", "b")),
     ]
 
-    /// `db-1` of `bank`, whose namespace has the label `team=money`, stands where `web-1` of `shop` is to go.
+    /// `web-1` of the namespace `shop` moves to the node of `db-1`. That pod is in the namespace `bank`, which has the
+    /// label `team=money`.
     @Test(
         arguments: [
             (["shop"], nil, false), (["bank"], nil, true), (["shop"], ["team": "money"], true),
@@ -181,7 +182,7 @@ struct VerifierAffinityTests {
 }
 
 extension PlacementScenario {
-    /// Pods of `web` that seek their own kind, of which one may be away at a time where there are several rounds.
+    /// Gives the pods of `web` affinity to each other. With several rounds, also adds a PDB that allows one disruption.
     fileprivate mutating func addSelfAffinity(rounds: Int = 1) {
         for pod in ["web-1", "web-2"] { self[pod].podAffinity = [term("web")] }
         if rounds > 1 { builder.addBudget("web", app: "web", .maxUnavailable(.count(1))) }

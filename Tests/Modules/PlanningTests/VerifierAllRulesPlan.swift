@@ -2,9 +2,9 @@ import ClusterModel
 
 @testable import Planning
 
-/// An upgrade of three control-plane nodes and six workers whose plan leans on every rule and holds.
+/// A valid upgrade plan for three control-plane nodes and six workers that exercises every rule.
 ///
-/// The zones are a (`w-1`, `w-2`), b (`w-3`, `w-4`) and c (`w-5`, `w-6`); `w-2`, `w-4`, `w-6` make the pool `gpu`.
+/// The zones are a (`w-1`, `w-2`), b (`w-3`, `w-4`) and c (`w-5`, `w-6`). The pool `gpu` has `w-2`, `w-4` and `w-6`.
 struct AllRulesPlan {
     var base = PlacementScenario()
 
@@ -77,7 +77,7 @@ struct AllRulesPlan {
         )
     }
 
-    /// Each pod's next place is told; where it stands by then is known.
+    /// Each move names only its target. The source node follows from the earlier waves.
     private mutating func addWaves() {
         for name in ["cp-1", "cp-2", "cp-3"] { base.drain([name], [:]) }
         base.drain(["w-1"], ["web-1": "w-2", "side-1": "w-2", "port-1": "w-2"])

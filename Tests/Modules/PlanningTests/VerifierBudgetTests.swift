@@ -4,7 +4,7 @@ import Testing
 @testable import Planning
 
 struct VerifierBudgetTests {
-    /// A workload of five in one place, the first `down` of them not ready.
+    /// The allowed disruptions for a workload with five pods on one node. The first `down` pods are not Ready.
     private func disruptionsAllowed(
         _ rule: DisruptionBudget.Rule?,
         down: Int = 0,
@@ -41,7 +41,8 @@ struct VerifierBudgetTests {
     @Test(arguments: [
         (CountOrPercent.count(2), 5, 0, 2), (.count(2), 5, 1, 1), (.percent(30), 5, 0, 2), (.count(0), 5, 0, 0),
         (.count(2), 6, 0, 1),
-        // A few broken pods let one healthy one go as long as another stays; pods that are not there do not.
+        // With a few unready pods, one healthy pod may go as long as another stays. Missing pods do not get this
+        // exception.
         (.count(1), 5, 2, 1), (.count(2), 5, 3, 0), (.count(0), 5, 3, 0), (.count(2), 7, 0, 0),
     ])
     func `a workload without a budget gets the default`(budget: CountOrPercent, replicas: Int, down: Int, allowed: Int)
@@ -52,7 +53,7 @@ struct VerifierBudgetTests {
         #expect(disruptionsAllowed(nil, down: down, replicas: replicas).limits.isEmpty, "without a default")
     }
 
-    /// Whether `web-1`, which is not ready, is counted against its budget.
+    /// Checks whether the unready pod `web-1` counts against its PDB.
     @Test(arguments: [
         (DisruptionBudget.UnhealthyPodEviction.alwaysAllow, DisruptionBudget.Rule.minAvailable(.count(5)), false),
         (.ifHealthyBudget, .minAvailable(.count(4)), false), (.ifHealthyBudget, .minAvailable(.count(5)), true),

@@ -16,7 +16,7 @@ struct VerifierLimitTests {
             $0.drain(["w-1", "w-3"], [:])
         },
         PlacementCase("a percentage of the zone", .wave(.tooManyInZone("b", 2, limit: 1), wave: 1)) {
-            $0.policy.perZone = .percent(99)  // of 2 nodes: 1.98, cut
+            $0.policy.perZone = .percent(99)  // Of 2 nodes: 1.98, rounded down.
             $0.drain(["w-3", "w-4"], [:])
         },
         PlacementCase("a percentage is at least one") {
@@ -36,7 +36,8 @@ struct VerifierLimitTests {
         PlacementCase("each of two pools", .wave(.tooManyInPool(LabelSelector(), 2, limit: 1), wave: 1)) {
             $0.policy.pools = [
                 NodePoolMaxUnavailable(selector: west, maxOut: .count(1)),
-                NodePoolMaxUnavailable(selector: LabelSelector(), maxOut: .percent(39)),  // of 5 nodes: 1.95, cut
+                // Of 5 nodes: 1.95, rounded down.
+                NodePoolMaxUnavailable(selector: LabelSelector(), maxOut: .percent(39)),
             ]
             $0.drain(["w-1", "w-3"], [:])
         },
@@ -117,7 +118,7 @@ struct VerifierReplacementTests {
         example.check(isLive: false)
     }
 
-    /// `web-1` leaves `w-1` for `w-5`, or for `w-2` where `w-5` takes no pods.
+    /// A case that replaces `w-1`. `web-1` moves to `w-5`, or to `w-2` if `w-5` accepts no pods.
     static func replacing(
         _ name: String,
         with replacementNode: String?,
@@ -155,7 +156,7 @@ struct VerifierReplacementTests {
         ) { $0.drain(["w-5"], ["web-1": "w-1"]) },
     ]
 
-    /// `cp-3` is replaced; of the three members those named are dead.
+    /// `cp-3` is replaced. The members in `dead` are not Ready.
     @Test(arguments: [(["cp-1"], true), (["cp-1", "cp-3"], false), (["cp-3"], false), ([], false)])
     func `replacing a dead member does not reduce the quorum`(dead: [String], isBroken: Bool) {
         var scenario = PlacementScenario()

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Planning
 
-/// One wave on the cluster as it is, whose control plane has been raised already.
+/// Verifies single waves on a live cluster whose control plane is already upgraded.
 struct VerifierLiveTests {
     private let members: Set<String> = ["cp-1", "cp-2", "cp-3"]
 

@@ -27,7 +27,7 @@ extension VerifierMutationTests {
         },
         one("too many nodes", .wave(.tooManyNodes(2, limit: 1), wave: 8)) { $0.policy.maxOut = .count(1) },
         one("too many nodes for a percentage", .wave(.tooManyNodes(2, limit: 1), wave: 8)) {
-            $0.policy.maxOut = .percent(22)  // of 9 nodes: 1.98, cut
+            $0.policy.maxOut = .percent(22)  // Of 9 nodes: 1.98, rounded down.
         },
         one("a zone and none in a wave", .wave(.severalZones(["", "c"]), wave: 8)) {
             $0[node: "w-6"].labels[zoneKey] = nil
@@ -206,7 +206,7 @@ extension VerifierMutationTests {
         ) { $0.builder.addBudget("all", app: "web", .maxUnavailable(.count(3))) },
     ]
 
-    /// What the verifier says where a waiver of the plan counts no more, in the order of the waivers.
+    /// For each waiver of the plan, in order: the violation that appears if the waiver no longer applies.
     private static let unwaived: [PlanViolation] = [
         .move(shop("pin-1"), .waitsDuringEviction(shop("pin-2")), wave: 8),
         .move(shop("bare-1"), .bare(node: "w-5"), wave: 8),
@@ -224,7 +224,7 @@ extension VerifierMutationTests {
     private static let conflictingWait = PlanViolation.move(own, .waitsDuringEviction(shop("own-2")), wave: 8)
     private static let needless = PlanViolation.move(own, .waitsNeedlessly(couldRunOn: "w-1"), wave: 8)
 
-    /// Pods that wait for their own node without a waiver.
+    /// Mutations of pods that wait for their own node without a waiver.
     static let waits: [Mutation] = [
         one("a wait while another pod of the budget is away", conflictingWait) {
             $0.add("own-2", on: "w-5")
@@ -265,9 +265,9 @@ extension VerifierMutationTests {
 }
 
 extension PlacementScenario {
-    /// An upgrade to this version.
+    /// Turns the scenario into an upgrade to `version`.
     ///
-    /// - Parameter present: the version of every node; nil leaves them as they are.
+    /// - Parameter present: The current version of every node. Nil leaves the nodes unchanged.
     mutating func setUpgrade(to version: Version, from present: Version? = nil) {
         campaign.purpose = .upgrade(to: version)
         for index in waves.indices { waves[index].version = version }

@@ -3,14 +3,15 @@ import Testing
 
 @testable import Planning
 
-/// A plan that holds, made wrong in one thing at every place where that can be done: it must be refused, and for that.
+/// Mutation tests: each takes a valid plan and breaks one thing, at every possible position. The verifier must report
+/// the matching violation.
 struct VerifierMutationTests {
     typealias ViolationMatcher = (PlanViolation) -> Bool
 
-    /// One way to make a plan wrong.
+    /// A way to make a plan invalid.
     struct Mutation: Sendable, CustomTestStringConvertible {
         let testDescription: String
-        /// All the plans that this makes, and what the verifier must say to each.
+        /// Makes all mutated plans, each with a predicate for the expected violation.
         let make: @Sendable () -> [(plan: PlacementScenario, reason: ViolationMatcher)]
     }
 
@@ -44,7 +45,7 @@ struct VerifierMutationTests {
         lists, targetNodes, replacementPods, matchingPods, nodes, controlPlane, versions, budgets, waits, waivers,
     ].flatMap(\.self)
 
-    /// A mutant for each of the places at which `change` gives a reason.
+    /// Makes one mutant for each element for which `change` returns an expected violation.
     static func every<Place: Sendable>(
         _ name: String,
         _ positions: [Place],
@@ -59,7 +60,7 @@ struct VerifierMutationTests {
         }
     }
 
-    /// One mutant whose reason is one claim.
+    /// Makes a single mutant with one expected violation.
     static func one(_ name: String, _ violation: PlanViolation, _ change: @escaping PlacementCase.Change) -> Mutation {
         every(name, [violation]) { plan, violation in
             change(&plan)
@@ -69,7 +70,7 @@ struct VerifierMutationTests {
 
     static func exactly(_ violation: PlanViolation) -> ViolationMatcher { { $0 == violation } }
 
-    /// A move of the plan, by the place of its wave and its own in it.
+    /// A move of the plan, with the index of its wave and its index in that wave.
     struct IndexedMove {
         let wave: Int
         let index: Int
@@ -81,12 +82,12 @@ struct VerifierMutationTests {
             exactly(.move(pod ?? move.pod, fault, wave: wave + 1))
         }
 
-        /// - Parameter node: another one than the move has in the plan.
+        /// - Parameter node: The target node, if it differs from the one in the plan.
         func refused(at node: String? = nil, _ fault: PlanViolation.DestinationNodeViolation) -> ViolationMatcher {
             exactly(.target(move.pod, to: node ?? move.to, fault, wave: wave + 1))
         }
 
-        /// - Parameter rule: the name of a case of the fault.
+        /// - Parameter rule: The name of the violation's enum case.
         func refused(at node: String? = nil, by rule: String) -> ViolationMatcher {
             {
                 if case .target(move.pod, node ?? move.to, let fault, wave + 1) = $0 {
@@ -114,7 +115,7 @@ struct VerifierMutationTests {
 
     static func moves(of prefix: String) -> [IndexedMove] { steps.filter { $0.name.hasPrefix(prefix) } }
 
-    /// A mutant for every move of `app` and every worker in service that is a wrong place for it by this rule.
+    /// Makes a mutant for every move of `app` and every available worker that violates `rule` as its target.
     static func redirected(
         _ name: String,
         app: String,
@@ -134,7 +135,7 @@ struct VerifierMutationTests {
         (1...6).map { "w-\($0)" }.filter { !plan.waves[wave].nodes.contains($0) }
     }
 
-    /// Where the other pods of `app` stand after the wave of this move.
+    /// The nodes of the other pods of `app` after the wave of this move.
     private static func homes(of app: String, after step: IndexedMove) -> [String] {
         var homes: [String: String] = [:]
         for pod in plan.builder.pods { homes[pod.id.name] = pod.node }
@@ -260,7 +261,7 @@ extension VerifierMutationTests {
         },
     ]
 
-    /// What the scheduler holds against the pods that controllers make, and not against those that run.
+    /// Mutations in which the scheduler would reject the replacement pod, although the running pod would fit.
     static let replacementPods: [Mutation] = [
         every("a template that asks for more than the pod", departures) { plan, step in
             plan[step.name].changeReplacement { $0.requests.cpu = 99_000 }
@@ -290,7 +291,7 @@ extension VerifierMutationTests {
             return step.refused(by: "foreignAntiAffinity")
         },
         redirected("skew broken", app: "web", by: "spread") { step, to in
-            // Tainted, cordoned and drained nodes make no domain.
+            // Tainted, cordoned and drained nodes do not count as eligible domains.
             var counts = Dictionary(open(in: step.wave).map { (zone($0), 0) }, uniquingKeysWith: { first, _ in first })
             for node in homes(of: "web", after: step) + [to] { counts[zone(node), default: 0] += 1 }
             return counts[zone(to), default: 0] - (counts.values.min() ?? 0) > 1

@@ -3,7 +3,8 @@ import Testing
 
 @testable import Planning
 
-/// Five workers in three zones (`w-1`, `w-2` in a, `w-3`, `w-4` in b, `w-5` in c), and waves of a campaign over them.
+/// A test cluster and the waves of a plan for it. `w-1` and `w-2` are in zone a, `w-3` and `w-4` in zone b, and `w-5`
+/// in zone c.
 @dynamicMemberLookup struct PlacementScenario {
     var builder = ClusterBuilder()
 
@@ -16,7 +17,7 @@ import Testing
         for (number, zone) in zip(1..., ["a", "a", "b", "b", "c"]) { builder.addNode("w-\(number)", zone: zone) }
     }
 
-    /// A pod `APP-NUMBER` that a ReplicaSet makes again.
+    /// Adds a pod that a ReplicaSet owns. `name` has the form `APP-NUMBER`.
     mutating func add(_ name: String, on node: String, _ change: (inout Pod) -> Void = { _ in }) {
         var pod = Pod(id: shop(name), labels: ["app": String(name.prefix { $0 != "-" })], node: node)
         pod.owner = OwnerReference(kind: "ReplicaSet", name: "owner")
@@ -24,7 +25,7 @@ import Testing
         builder.pods.append(pod)
     }
 
-    /// The next wave; its moves begin where the pods stand by then.
+    /// Appends a wave. Each move starts from the node where the earlier waves have put the pod.
     mutating func drain(
         _ nodes: [String],
         _ moves: KeyValuePairs<String, String>,
@@ -65,13 +66,13 @@ import Testing
 
     var violations: [PlanViolation] { verifier.violations(of: plan) }
 
-    /// What the verifier says to the first wave on the live cluster.
+    /// The violations of the first wave when it is checked on the live cluster.
     var liveViolations: [PlanViolation] {
         verifier.liveViolations(of: waves[0].nodes, rounds: waves[0].rounds, placements: waves[0].moves, at: moment)
     }
 }
 
-/// A scenario and all that the verifier must say to it.
+/// A test case: a scenario and all violations that the verifier must report for it.
 struct PlacementCase: Sendable, CustomTestStringConvertible {
     typealias Change = @Sendable (inout PlacementScenario) -> Void
 
@@ -87,12 +88,12 @@ struct PlacementCase: Sendable, CustomTestStringConvertible {
         (testDescription, self.expected, self.build) = (name, expected, build)
     }
 
-    /// - Parameter claims: what the verifier says, after all that was named before.
+    /// Appends these violations to the expected ones.
     func expecting(_ violations: PlanViolation...) -> PlacementCase {
         PlacementCase(testDescription, expected + violations, build: build)
     }
 
-    /// - Parameter isLive: the first wave has the same answer on the live cluster.
+    /// - Parameter isLive: True if the live check of the first wave must find the same violations.
     func check(isLive: Bool = true) {
         var scenario = PlacementScenario()
         build(&scenario)
@@ -107,13 +108,13 @@ extension PlanViolation {
 }
 
 extension PlanViolation.DestinationNodeViolation {
-    /// The name of its case, if that has values.
+    /// The name of the enum case. Nil if the case has no associated values.
     var rule: String? { Mirror(reflecting: self).children.first?.label }
 }
 
-/// A case of one wave.
+/// Builds a test case with one wave.
 ///
-/// - Parameter pods: the node of each, and after `>` the one where the wave sends it.
+/// - Parameter pods: The node of each pod, as `FROM`, or as `FROM>TO` if the wave moves the pod.
 func moving(
     _ name: String,
     _ pods: KeyValuePairs<String, String>,
@@ -137,7 +138,7 @@ func move(_ pod: String, _ from: String, _ to: String) -> PlannedMove {
     PlannedMove(pod: shop(pod), from: from, to: to)
 }
 
-/// A pod of `shop` that cannot go where its move says.
+/// The violation for a pod of `shop` that cannot run on its target node.
 func refused(
     _ pod: String,
     _ node: String,
@@ -147,9 +148,9 @@ func refused(
     .target(shop(pod), to: node, fault, wave: wave)
 }
 
-/// More evictions than a budget allows.
+/// The violation for more evictions than a PDB allows.
 func overspent(_ name: String, _ evictions: Int, of allowed: Int, rounds: Int = 1, wave: Int = 1) -> PlanViolation {
-    // A default one is called by the kind and the name of its workload.
+    // A default budget is named `KIND NAME`, so its name contains a space.
     .budget(name, evictions: evictions, allowed: allowed, rounds: rounds, isDefault: name.contains(" "), wave: wave)
 }
 
@@ -162,7 +163,7 @@ let hostKey = "kubernetes.io/hostname"
 
 func selector(app: String) -> LabelSelector { LabelSelector(matchLabels: ["app": app]) }
 
-/// A term of pod affinity or anti-affinity for the pods of `app` in `shop`.
+/// A pod affinity or anti-affinity term that selects the pods of `app` in `shop`.
 func term(_ app: String, _ key: String = zoneKey) -> PodAffinityTerm {
     PodAffinityTerm(selector: selector(app: app), namespaces: ["shop"], topologyKey: key)
 }
@@ -175,7 +176,7 @@ func onHosts(_ hosts: String...) -> NodeSelectorTerm {
     NodeSelectorTerm(matchExpressions: [.init(key: hostKey, operator: .in, values: hosts)])
 }
 
-/// The pods of `app` are spread by at most one.
+/// A topology spread constraint for the pods of `app`, with a maximum skew of 1.
 func evenly(_ app: String, over key: String) -> TopologySpread {
     TopologySpread(maxSkew: 1, topologyKey: key, selector: selector(app: app))
 }

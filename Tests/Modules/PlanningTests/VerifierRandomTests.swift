@@ -52,7 +52,7 @@ struct VerifierRandomTests {
         }
     }
 
-    /// One random change somewhere in the waves.
+    /// Makes one random change to the waves.
     private static func mutate(_ waves: inout [Wave], _ random: inout SplitMix) {
         let wave = Int.random(in: waves.indices, using: &random)
         let other = Int.random(in: waves.indices, using: &random)
@@ -72,7 +72,7 @@ struct VerifierRandomTests {
     }
 }
 
-/// One node after another, every pod to the first node with room; nodes that cannot be emptied are left out.
+/// Drains one node at a time, and puts every pod on the first node with capacity. Skips nodes that cannot be drained.
 private struct NaivePlanner {
     var cluster: Cluster
 
@@ -103,7 +103,7 @@ private struct NaivePlanner {
     }
 }
 
-/// The rules again, for clusters where all pods are healthy and only CPU and pods are scarce.
+/// An independent implementation of the rules, for clusters with only healthy pods and only CPU and pod limits.
 private struct NaiveVerifier {
     var cluster: Cluster
     var maxOut: Int
@@ -118,7 +118,7 @@ private struct NaiveVerifier {
         cluster.pods.filter { places[$0.id] == node }.reduce(0) { $0 + $1.requests.cpu }
     }
 
-    /// What the pod's workload may lose at once: its budget's `maxUnavailable`, or one.
+    /// The allowed disruptions of the pod's workload: the `maxUnavailable` of its PDB, or 1 without a PDB.
     private func allowed(_ pod: PodID) -> Int {
         let budget = cluster.budgets.first { pod.name.hasPrefix("\($0.id.name)-") }
         guard case .maxUnavailable(.count(let count)) = budget?.rule else { return 1 }

@@ -4,9 +4,10 @@ import Testing
 
 @testable import Planning
 
-/// The verifier's end states held against a scheduler that places one pod after another.
+/// Compares the verifier, which checks end states, with a scheduler that places one pod at a time.
 struct VerifierSchedulerTests {
-    /// A spread is judged when all have come: an order in which the last breaks it for one before is not relied on.
+    /// Topology spread is an exception: the verifier checks it after all moves. It rejects a wave in which a later pod
+    /// breaks the spread of an earlier pod.
     @Test(arguments: 0..<600 as Range<UInt64>)
     func `a wave is accepted exactly when some order of its moves passes every filter`(seed: UInt64) {
         var random = SplitMix(seed: seed)
@@ -37,7 +38,7 @@ struct VerifierSchedulerTests {
 
 }
 
-/// Five nodes, a handful of pods with rules about each other, and one wave with moves by chance.
+/// Five nodes, a few pods with inter-pod rules, and one wave with random moves.
 private struct RandomPlacement {
     var scenario = PlacementScenario()
 
@@ -95,7 +96,7 @@ private struct RandomPlacement {
     }
 }
 
-/// The filters of the scheduler on a cluster whose pods come one after another, in every order.
+/// Applies the scheduler's filters to one pod at a time, and tries every order of the pods.
 private struct OneByOneScheduler {
     private let nodes: [String: Node]
     private let staying: [Pod]
@@ -161,7 +162,7 @@ private struct OneByOneScheduler {
         return !isAnySeen && matches(pod)
     }
 
-    /// What stands there, itself, less what the emptiest domain has before it comes.
+    /// The skew is the matching pods in the domain, plus this pod, minus the matching pods in the emptiest domain.
     private func passes(_ spread: TopologySpread, _ pod: Pod, _ node: Node, _ placed: [Pod]) -> Bool {
         guard let here = node.labels[spread.topologyKey] else { return false }
         let eligible = nodes.values.filter { node in

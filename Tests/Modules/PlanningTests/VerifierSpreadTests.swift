@@ -16,7 +16,7 @@ struct VerifierSpreadTests {
 
     static let b = domain(zoneKey, "b")
 
-    /// The pods of `web` are spread over the zones by at most one.
+    /// In these cases, the pods of `web` are spread over the zones with a maximum skew of 1.
     static let skews: [PlacementCase] = [
         moving("to the emptiest zone", ["web-1": "w-1>w-5", "web-2": "w-2", "web-3": "w-3"]) { $0.spread() },
         moving("a larger skew is allowed", ["web-1": "w-1>w-4", "web-2": "w-3"]) {
@@ -54,7 +54,8 @@ struct VerifierSpreadTests {
         }.expecting(skewed("w-3", domain(hostKey, "w-3"))),
     ]
 
-    /// `web-1` leaves zone a, where `web-8` stays, for zone b, where `web-2` is; nobody is in zone c, which is `w-5`.
+    /// A case in which `web-1` moves from zone a to zone b. `web-8` stays in zone a, `web-2` is in zone b, and zone c
+    /// (`w-5`) is empty.
     static func toZoneB(
         _ name: String,
         isLegal: Bool = true,
@@ -67,7 +68,7 @@ struct VerifierSpreadTests {
                 .expecting(skewed("w-4", b))
     }
 
-    /// One `web` is on each of the five nodes, spread by host.
+    /// A case with one `web` pod on each of the five nodes, spread by hostname.
     static func byHost(
         _ name: String,
         isLegal: Bool = true,
@@ -96,7 +97,7 @@ struct VerifierSpreadTests {
         }.expecting(refused("web-1", "w-4", .spreadKey(zoneKey))),
         moving("a node without one of the keys does not count", ["web-1": "w-1>w-4", "web-2": "w-3", "web-3": "w-5"]) {
             $0.spread { $0.topologySpread.append(TopologySpread(maxSkew: 9, topologyKey: "rack", selector: nil)) }
-            // Zone b has `w-4` alone and nobody there: `web-2` on `w-3` is not seen.
+            // `w-3` has no rack label, so `web-2` is not counted and zone b is empty.
             for name in ["w-1", "w-2", "w-4", "w-5"] { $0[node: name].labels["rack"] = "r" }
         },
         byHost("a drained node is an empty domain", isLegal: false),
@@ -134,7 +135,7 @@ struct VerifierSpreadTests {
 }
 
 extension PlacementScenario {
-    /// Spreads the pods of `web` over the zones by at most one.
+    /// Spreads the pods of `web` over the zones with a maximum skew of 1.
     fileprivate mutating func spread(change: (inout Pod) -> Void = { _ in }) {
         for index in builder.pods.indices where builder.pods[index].labels["app"] == "web" {
             let rule = evenly("web", over: zoneKey)

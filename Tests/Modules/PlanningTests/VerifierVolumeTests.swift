@@ -14,7 +14,7 @@ struct VerifierVolumeTests {
     static let local = Volume(claim: data, binding: bound.binding, nodeAffinity: [onHosts("w-1")], isLocal: true)
     static let bound = Volume(claim: data, binding: .bound(volume: "pv-1"))
 
-    /// `db-1` with the claim `data` leaves `w-1`.
+    /// A case in which `db-1`, which uses the claim `data`, leaves `w-1`.
     static func database(
         _ name: String,
         to node: String = "w-5",
@@ -95,7 +95,7 @@ extension PlacementScenario {
 }
 
 struct VerifierHostPortTests {
-    /// `web-1` goes to where `db-1` binds a port.
+    /// `web-1` moves to the node where `db-1` binds a host port.
     @Test(arguments: [
         (HostPort(port: 80), HostPort(port: 80), true), (HostPort(port: 80), HostPort(port: 81), false),
         (HostPort(port: 80), HostPort(port: 80, protocol: "UDP"), false),

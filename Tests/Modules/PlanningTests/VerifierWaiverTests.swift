@@ -4,7 +4,7 @@ import Testing
 @testable import Planning
 
 struct VerifierWaiverTests {
-    /// A scenario that one waiver makes right, and what the verifier says without it.
+    /// A scenario that one waiver makes valid, and its violation without the waiver.
     struct WaiverCase: Sendable, CustomTestStringConvertible {
         var testDescription: String
         var rules: [Finding.Rule]
@@ -31,7 +31,7 @@ struct VerifierWaiverTests {
         }
     }
 
-    /// The scheduler gives the only place to whichever of two such pods is evicted first.
+    /// If only one of two such pods fits elsewhere, the scheduler places the pod that is evicted first.
     @Test(arguments: [false, true])
     func `the last evicted pod of a PDB may wait, unless it shares a volume`(isShared: Bool) {
         var scenario = waived(.pinnedPod, "shop/web-1")
@@ -251,7 +251,7 @@ struct VerifierWaivedMoveTests {
 }
 
 extension PlacementScenario {
-    /// `web-1` leaves `w-1` under the budgets `all` and `web`, which allow one each.
+    /// Drains `w-1`, where `web-1` is under the PDBs `all` and `web`. Each PDB allows one disruption.
     fileprivate mutating func addUnderTwoBudgets() {
         add("web-1", on: "w-1")
         for name in ["web", "all"] { builder.addBudget(name, app: "web", .maxUnavailable(.count(1))) }

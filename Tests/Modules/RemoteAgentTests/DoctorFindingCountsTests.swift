@@ -2,7 +2,7 @@ import Testing
 
 @testable import RemoteAgent
 
-/// What a site's report tells of the cluster's health.
+/// Tests the summary of cluster health in a site's report.
 struct DoctorFindingCountsTests {
     @Test func `findings are counted per check, without object names`() {
         let text = """

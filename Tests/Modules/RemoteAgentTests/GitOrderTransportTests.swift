@@ -6,7 +6,7 @@ import Testing
 
 @testable import RemoteAgent
 
-/// A repository of somebody else, and a Git that may be killed.
+/// Tests the Git transport with an untrusted repository, and after Git was killed.
 struct GitOrderTransportTests {
     private static func with(_ script: String, _ body: (String, GitOrderTransport) async throws -> Void) async throws {
         let begin =
@@ -46,7 +46,7 @@ struct GitOrderTransportTests {
         }
     }
 
-    /// Wants a login, and writes down the arguments of all processes at each request.
+    /// An HTTP server that requires a login. On each request, it records the arguments of all processes.
     private static let server = """
         read -r request
         while read -r line && test "$line" != "$(printf '\\r')"; do

@@ -3,7 +3,7 @@ import Testing
 
 @testable import RemoteAgent
 
-/// What comes on a stick is not believed.
+/// Tests order bundles. A bundle comes on removable media, so its content is not trusted.
 struct OrderBundleTests {
     /// A bundle with two files, one of which is empty.
     private static func bundle(in folder: String) throws -> (AgentOrderBundle, [AgentOrderAttachment]) {

@@ -4,9 +4,10 @@ import Testing
 
 @testable import RemoteAgent
 
-/// Signatures that are checked here, against what `ssh-keygen` says of the same ones.
+/// Compares Evenkeel's own signature check with the result of `ssh-keygen`.
 struct OrderSignatureTests {
-    /// Files of those who may sign, with `KIM` and `LEE` for their keys, and whether each is simple enough to be read here.
+    /// Sample allowed-signers files, in which `KIM` and `LEE` stand for keys. `isPlain` is true if Evenkeel's own
+    /// parser can read the file.
     private static let files: KeyValuePairs<String, (lines: String, isPlain: Bool)> = [
         "both may sign": ("kim KIM\n# a comment\n\nlee LEE\n", true),
         "both may sign orders": (
@@ -59,7 +60,7 @@ struct OrderSignatureTests {
                 payload: text.payload,
                 signatures: text.signatures.map { $0.replacing("A", with: "B") }
             )
-            // People see whose key it was, by the name that ssh-keygen gives it.
+            // An unknown key is shown with the fingerprint that `ssh-keygen` prints.
             let fingerprint = try await Self.keygen("-l", "-f", "\(folder)/kim.pub").split(separator: " ")[1]
             #expect(AgentOrderSignatures.unknownSignersHint(of: changed).contains(fingerprint))
 

@@ -7,12 +7,13 @@ import Testing
 
 @testable import RemoteAgent
 
-/// What a vendor sees of a site that maintains itself.
+/// Tests what a vendor sees of a site with scheduled maintenance.
 struct SiteMaintenanceTests {
     private static let now = Instant(milliseconds: 1_797_700_000_000)
     private static let lastWeek = now + .seconds(-7 * 86_400)
 
-    /// A site with the entry `x1`, whose windows have ended so, each with this many nodes done.
+    /// The report of a site with the maintenance entry `x1`. Each element of `windows` is the result of a window and
+    /// its number of finished nodes.
     private static func report(
         _ windows: [(MaintenanceWindowOutcome.Result, Int)] = [(.done, 4)],
         change: (inout MaintenanceRecord) -> Void = { _ in }

@@ -6,7 +6,7 @@ import Testing
 
 @testable import RemoteAgent
 
-/// What a vendor sees of all sites.
+/// Tests the vendor's overview of all sites.
 struct SiteStatusTests {
     private static let now = Instant(milliseconds: 1_797_700_000_000)
 
@@ -23,7 +23,8 @@ struct SiteStatusTests {
         )
     }
 
-    /// One of each kind: silent, refusing, waiting, below its objective, and well.
+    /// Reports of four sites: one is silent, one rejected an order, one waits, and one misses its availability
+    /// objective.
     private static var reports: [SiteReport] {
         var refused = report("refusing", 1, ago: 300)
         refused.failures = [.init(order: "8.order", reason: "has expired")]
@@ -73,7 +74,7 @@ struct SiteStatusTests {
         )
     }
 
-    /// There are no snapshots of ECS, for example, and nobody can change that.
+    /// A note is not a problem that a person can fix. For example, ECS has no snapshots.
     @Test func `a note is shown but does not change the state of a good site`() throws {
         var report = Self.report("ecs", 1, ago: 300)
         report.notes = ["no snapshot"]
@@ -110,7 +111,7 @@ struct SiteStatusTests {
         )
     }
 
-    /// The facts that every form must have.
+    /// The facts that every output format must contain.
     private static let facts = ["1.2.3", "has expired", "1 of 2 people", "waits for a person", "finished", "silent"]
 
     @Test func `the table, the page and the JSON have the same facts`() throws {

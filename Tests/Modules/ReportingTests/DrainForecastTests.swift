@@ -3,7 +3,7 @@ import Planning
 import Reporting
 import Testing
 
-/// What `drain --dry-run` says of each pod.
+/// Tests what `drain --dry-run` prints for each pod.
 struct DrainForecastTests {
     struct EvictionReasonCase: Sendable, CustomTestStringConvertible {
         var testDescription: String
@@ -50,7 +50,7 @@ struct DrainForecastTests {
         #expect(!text.contains("allows 0"), "\(text)")
     }
 
-    /// - Parameter places: where the first pods go from w-1, in as many rounds.
+    /// - Parameter targetNodes: The target nodes of the first pods on w-1. Each move takes one round.
     private static func text(
         _ pods: [Pod],
         _ budgets: [DisruptionBudget] = [],

@@ -4,7 +4,7 @@ import Testing
 
 @testable import Reporting
 
-/// What a page owes its readers, beyond looking as recorded.
+/// Tests the correctness, safety and accessibility of the HTML page, beyond the golden files.
 struct HTMLReportPageTests {
     static let pages = [ReportLanguage.en, .ko].map { PeriodFixture.whole.page(in: $0) }
 
@@ -62,13 +62,13 @@ struct HTMLReportPageTests {
         }
     }
 
-    /// Names, moments and drawings' coordinates are the same in every language.
+    /// Names, timestamps and chart coordinates are the same in every language.
     @Test func `a Korean page has no English left`() {
         #expect(UntranslatedWordFinder.english(in: Self.pages[1], names: ["shop", "web"]).isEmpty)
     }
 }
 
-/// The page of a long night, which has too much for some of its tables.
+/// Tests the page of a large run, where some tables have too many rows and are cut.
 struct LargeReportPageTests {
     private static let page = HTMLReportPage.render(LargeRunFixture.report, language: .en)
 
@@ -100,7 +100,7 @@ struct LargeReportPageTests {
     @Test func `the page is small enough to send by mail`() { #expect(Self.page.utf8.count < 1_000_000) }
 }
 
-/// WCAG 2.2: 4.5 to 1 for text (1.4.3), 3 to 1 for what a drawing says (1.4.11).
+/// Checks the contrast ratios of WCAG 2.2: 4.5 to 1 for text (1.4.3), and 3 to 1 for graphics (1.4.11).
 struct ColorContrastTests {
     static let palettes = PageStylesheet.text.matches(of: /:root\{([^}]*)\}/).map { ColorPalette(String($0.1)) }
 

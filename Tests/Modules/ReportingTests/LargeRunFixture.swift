@@ -2,7 +2,7 @@ import ClusterModel
 import Reporting
 import Rollout
 
-/// A night of 300 nodes in 60 waves, of which 120 workloads felt something and 80 did not.
+/// A run with 300 nodes in 60 waves. Of its 200 workloads, 120 were disrupted.
 enum LargeRunFixture {
     private static let objectives = (0..<6).map { NamedObjective("team-\($0)", 0.9995, over: 30 * 86_400) }
     static let report = PeriodReport([journal], objectives: objectives)
@@ -34,7 +34,7 @@ enum LargeRunFixture {
         journal.add([start + 260: .verified(node: node), start + 262: .uncordoned(node: node)])
     }
 
-    /// The first sixty have a budget that is broken, three times in the night; the next sixty one pod that is away.
+    /// The first 60 workloads each drop below their PDB three times. The next 60 each lose their only pod once.
     private static func addDisruption(_ number: Int, _ journal: inout TestJournal, at start: Double) {
         let length = 4 + Double(number * 7 % 50)
         guard number < 60 else { return journal.workload(workload(number), of: 1, [start: 0, start + length: 1]) }

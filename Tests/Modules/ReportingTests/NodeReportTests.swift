@@ -50,7 +50,7 @@ struct NodeReportTests {
         #expect(report.totals.failed == 1 && report.totals.duration == 25 && report.run.reason == "late")
     }
 
-    /// A wave ends when nothing of it is left to do, and that is no service.
+    /// A wave ends when it has no work left. That does not mean that all of its nodes were maintained.
     @Test func `skipped, failed and unstarted nodes do not count as maintained when the wave ends`() {
         var journal = TestJournal(waves: [["w-1", "w-2", "w-3", "w-4"]], [0: .admission])
         journal.addMaintenance(from: 1)
@@ -70,7 +70,7 @@ struct NodeReportTests {
         #expect(journal.report().node()?.times == [141, 110, 30, 1])
     }
 
-    /// The process died right after it had given the node back, and was started again the next morning.
+    /// The process died right after it had uncordoned the node, and was restarted the next morning.
     @Test func `time after an unrecorded uncordon does not count as out of service`() {
         var journal = TestJournal([0: .admission, 10: .cordon, 20: .drain, 50: .verification, 30_000: .resumed])
         journal.add([30_001: .foundOpen(node: "w-1"), 30_001: .uncordon, 30_005: .waveEnd])
@@ -108,7 +108,7 @@ struct NodeReportTests {
         #expect(journal.report().node()?.times == [890, 20, 0, 0])
     }
 
-    /// At the eager pace a node is done before its wave is.
+    /// At the eager pace, a node can be done before its wave is.
     @Test func `a node that is done stays so when its wave is admitted again after a pause`() {
         var journal = TestJournal(waves: [["w-1", "w-2"]], [0: .admission])
         journal.addMaintenance(from: 1)
@@ -162,6 +162,6 @@ struct NodeReportTests {
 }
 
 extension SingleRunReport.Node {
-    /// Out of service, and the three parts of that.
+    /// The seconds out of service, followed by their three parts: drain, maintenance and return.
     fileprivate var times: [Double] { [outOfService, drain, service, self.return] }
 }

@@ -4,13 +4,13 @@ import Reporting
 import Rollout
 import Testing
 
-/// A node is out of service from its cordon until it is uncordoned, whoever did either.
+/// A node is out of service from its cordon until its uncordon, whether or not Evenkeel did either.
 struct OutOfServiceTimeTests {
     private let aborted = TestJournal([
         1: .cordon, 5: .nodeFailed(node: "w-1", phase: .inMaintenance, reason: "1"), 6: .aborted,
     ])
 
-    /// - Parameter open: when a watcher saw the node take pods; nil for no watcher.
+    /// - Parameter open: When a watcher saw the node as schedulable. Nil if there was no watcher.
     private func node(after journals: [TestJournal], open: HealthTimeline? = nil) -> PeriodReport.Node? {
         var watch = RecordedClusterHealth()
         if let open { (watch.spans, watch.schedulable) = ([.day], ["w-1": open]) }
@@ -42,7 +42,7 @@ struct OutOfServiceTimeTests {
         #expect(node?.secondsOutOfService == 300 && node?.maintenanceCount == 0)
     }
 
-    /// Drained within four seconds, worked on for an hour, and uncordoned.
+    /// The node is drained within four seconds, worked on for an hour, and then uncordoned.
     @Test func `a manual drain is maintenance, and its downtime is planned until the node is back`() throws {
         var journal = TestJournal([
             1: .cordon, 2: .eviction(of: "db-0"), 4: .drain, 4: .verification, 4: .retired(node: "w-1"),

@@ -3,9 +3,10 @@ import ClusterModel
 import Foundation
 import Reporting
 
-/// A period around the second zero of a `Story`.
+/// Test data for a period report: one day around second 0 of a `TestJournal`.
 enum PeriodFixture {
-    /// A watcher that looked all the day but for two hours, and saw an outage at night besides the run's.
+    /// The record of a watcher that ran all day except for two hours. It includes one outage at night that the run did
+    /// not cause.
     static var watch: RecordedClusterHealth {
         var watch = RecordedClusterHealth(
             [.web: .steps((-50_000, 3, 3), (-30_000, 0, 3), (-29_970, 3, 3)), .database: .steps((-50_000, 1, 1))],
@@ -18,7 +19,7 @@ enum PeriodFixture {
         return watch
     }
 
-    /// A web server that was looked at from the run's begin on, and a Prometheus that knew the database.
+    /// An HTTP probe of the web server from the start of the run, and a Prometheus probe of the database.
     static let probes: [ProbeRecord] = {
         var results = ProbeResultCounts(start: TestJournal.at(0))
         for index in 0..<2000 { results.count(.good(.microseconds(900 + index * 3))) }
@@ -80,7 +81,7 @@ extension PeriodReport {
 }
 
 extension PeriodReport.AvailabilityStatistics {
-    /// Its seconds down.
+    /// The seconds of planned downtime and of unplanned downtime.
     var plannedAndUnplannedSeconds: [Double] { [secondsDownPlanned, secondsDownUnplanned] }
 }
 
@@ -93,27 +94,27 @@ extension Interval {
 }
 
 extension HealthTimeline {
-    /// From which second on how many are healthy, and how many wanted.
+    /// Builds a timeline from tuples of the start second, the healthy pods and the wanted pods.
     static func steps(_ steps: [(Double, Int, Int)]) -> HealthTimeline {
         HealthTimeline(steps.map { Step(at: TestJournal.at($0.0), healthy: $0.1, wanted: $0.2) })
     }
 
     static func steps(_ steps: (Double, Int, Int)...) -> HealthTimeline { .steps(steps) }
 
-    /// Nobody has seen it from this second on.
+    /// A copy that is unobserved from this second on.
     func lost(at second: Double) -> HealthTimeline {
         HealthTimeline(steps + [Step(at: TestJournal.at(second), healthy: 0, wanted: 0, observed: false)])
     }
 }
 
 extension RecordedClusterHealth {
-    /// Of a watcher that looked all the day.
+    /// The record of a watcher that ran all day.
     init(_ workloads: [WorkloadID: HealthTimeline], nodes: [String: HealthTimeline] = [:]) {
         self.init()
         (spans, self.workloads, self.nodes) = ([.day], workloads, nodes)
     }
 
-    /// Of one that looked at these times only.
+    /// The record of a watcher that ran only during `spans`.
     func seen(in spans: Interval...) -> RecordedClusterHealth {
         var watch = RecordedClusterHealth(workloads.mapValues { $0.restricted(to: spans) })
         (watch.nodes, watch.spans) = (nodes.mapValues { $0.restricted(to: spans) }, spans)
@@ -128,7 +129,7 @@ extension ProbeUpOrDownPeriod {
 }
 
 extension NamedObjective {
-    /// For all workloads of a namespace, over so many seconds.
+    /// An objective for all workloads of a namespace. `window` is in seconds.
     init(_ namespace: String, _ availability: Double, over window: Int, countsPlanned: Bool = true) {
         let objective = AvailabilityObjective(
             availability: availability,

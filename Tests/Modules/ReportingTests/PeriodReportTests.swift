@@ -5,7 +5,7 @@ import Reporting
 import Rollout
 import Testing
 
-/// The figures of the whole of `PeriodStory` stand in `Golden/period.json`.
+/// The figures of the complete `PeriodFixture` are checked in `Golden/period.json`.
 struct PeriodReportTests {
     @Test func `a report about one node has only that node's figures, also for each run`() throws {
         let report = PeriodFixture.report(about: .node("worker-2"))
@@ -94,9 +94,9 @@ struct PeriodReportTests {
 
     @Test func `a node that returns under a new name does not count as down under the old one`() {
         let nodes: [String: HealthTimeline] = [
-            // Not Ready when it came, and not there before.
+            // This node joined as NotReady.
             "new": .steps((400, 0, 1), (420, 1, 1)),
-            // Not Ready before it went, and then not wanted.
+            // This node turned NotReady and was then removed.
             "old": .steps((0, 1, 1), (100, 0, 1), (130, 0, 0)),
             "same": .steps((0, 1, 1), (130, 0, 0), (400, 1, 1)).countingAbsence,
         ]
@@ -129,7 +129,7 @@ struct PeriodReportTests {
         let web = try #require(report.workload(.web))
         let steps = try #require(web.readiness)
         #expect(web.readinessJoined == true && steps.count < 2000 && steps.first?.healthy == 1)
-        // No part without an outage among the blips, and none after them. What is drawn as down was so only at times.
+        // Every step in the flapping time is drawn as down, and is marked as down only at times.
         #expect(steps.dropFirst().dropLast().allSatisfy { $0.healthy == 0 && $0.isIntermittent == true })
         #expect(steps.last?.healthy == 1 && steps.last?.at == TestJournal.at(30_000).description)
         #expect(steps.last?.isIntermittent == nil)
@@ -141,7 +141,8 @@ struct PeriodReportTests {
 
     // MARK: Workloads that have no line of their own
 
-    /// One that nobody has looked at since the day before, one that was seen all the day, and one that was down or not.
+    /// There are three workloads: one unobserved since the day before, one healthy all day, and one that is down if
+    /// `isDisrupted` is true.
     @Test(arguments: [
         (true, "1 other workload", "All other workloads stayed healthy, as far as health checks tell."),
         (false, "2 workloads", "No workload was down or below a budget."),
@@ -202,11 +203,11 @@ struct ObjectiveReportTests {
         #expect(objective.workloads.count == 21 && objective.isMet == false)
         #expect(abs(objective.counted.secondsAllowed - time * 0.0005) < 0.01)
         #expect(abs((objective.availability ?? 0) - (1 - 100 / time)) < 1e-9)
-        // In the last hour only one of them was there.
+        // Only one of the workloads existed in the last hour.
         #expect(abs(objective.burnRates[0].rate - 100 / (3600 * 0.0005)) < 0.1)
     }
 
-    /// The outage is in seconds 0 to 1000, the objective speaks of the hour before second 43,200.
+    /// The outage lasts from second 0 to 1000. The objective's window is the hour before second 43,200.
     @Test(arguments: [(-43_200.0, -43_200.0, false), (20_000, 20_000, true), (43_100, 39_600, true)])
     func `a period longer than the window is judged as a whole`(start: Double, from: Double, kept: Bool) throws {
         let watch = RecordedClusterHealth([.web: .steps((-50_000, 3, 3), (0, 0, 3), (1000, 3, 3))])
@@ -240,7 +241,7 @@ struct ReportPeriodTests {
     @Test(arguments: [
         ("2026-10", "Asia/Seoul", "2026-09-30T15:00:00.000Z", 31 * 24),
         ("2026-12", "UTC", "2026-12-01T00:00:00.000Z", 31 * 24),
-        // Summer time ends in October and begins in March.
+        // Daylight saving time ends in October and begins in March.
         ("2026-10", "Europe/Berlin", "2026-09-30T22:00:00.000Z", 31 * 24 + 1),
         ("2026-03", "Europe/Berlin", "2026-02-28T23:00:00.000Z", 31 * 24 - 1),
         ("2028-02", "America/New_York", "2028-02-01T05:00:00.000Z", 29 * 24),

@@ -18,7 +18,8 @@ struct PlanForecastTests {
         return Cluster(nodes: [], pods: pods, workloads: [.init(id: .web, replicas: 3), .init(id: solo, replicas: 1)])
     }
 
-    /// The pods of these nodes move to another one, but those that stay; of the limited workloads one at a time.
+    /// A wave that moves the pods of `nodes` to another node. Pods of `stay` wait for their node. Workloads in `limit`
+    /// lose one pod at a time.
     private func wave(_ nodes: [String], rounds: Int = 1, stay: WorkloadID? = nil, limit: [WorkloadID] = []) -> Wave {
         let moves = nodes.flatMap { node in
             cluster.pods(on: node).map { PlannedMove(pod: $0.id, from: node, to: $0.workload == stay ? node : "n-9") }

@@ -5,9 +5,9 @@ import Rollout
 import TestSupport
 import Testing
 
-/// An outage is planned where the run itself moved that workload's pods, and only there.
+/// An outage counts as planned only if the run itself moved the pods of that workload.
 struct PlannedOutageTests {
-    /// Episodes of one workload, one after another, each over before the next begins.
+    /// Random outages of one workload that do not overlap.
     private func episodes(_ random: inout SplitMix) -> [(start: Double, length: Double, isMoved: Bool)] {
         var time = 60.0
         return (0..<Int.random(in: 1...12, using: &random)).map { _ in
@@ -21,7 +21,7 @@ struct PlannedOutageTests {
     @Test func `planned and unplanned downtime are separated when other failures occur during a run`() throws {
         for seed in 0..<UInt64(TestThoroughness.cases(300, of: 1000)) {
             var random = SplitMix(seed: seed)
-            // Some node is out of service all the time.
+            // A node stays cordoned for the whole test.
             var journal = TestJournal([1: .cordon])
             var downtime: [WorkloadID: [Double]] = [:]
             for id in [WorkloadID.database, .web] {
@@ -65,7 +65,7 @@ struct PlannedOutageTests {
 
     // MARK: How long a run counts as the cause
 
-    /// Seconds down, planned and not, where the run moves `db-0` in second 2.
+    /// The planned and unplanned seconds of downtime, for a run that evicts `db-0` in second 2.
     private func down(
         _ steps: (Double, Int, Int)...,
         then later: TestJournal.TimedEvents = [4: .end(of: "db-0"), 43: .uncordon, 5000: .finished]
@@ -90,7 +90,7 @@ struct PlannedOutageTests {
         #expect(down((-50_000, 1, 1), (-10, 0, 1), (20, 1, 1)) == [0, 30])
     }
 
-    /// The pod finds no place, so that the workload has fewer than before for hours.
+    /// The replacement pod is unschedulable, so the workload is short of a pod for hours.
     @Test func `15 minutes after a node is back, an outage is no longer planned`() {
         #expect(down((-50_000, 3, 3), (2, 2, 3), (850, 0, 3), (910, 2, 3)) == [60, 0])
         #expect(down((-50_000, 3, 3), (2, 2, 3), (950, 0, 3), (1010, 2, 3)) == [0, 60])
@@ -113,17 +113,17 @@ struct PlannedOutageTests {
         (["Deployment shop/db", "StatefulSet shop/db-1"], "db-1-0", "StatefulSet shop/db-1"),
         (["ReplicaSet shop/db", "Rollout shop/db"], "db-5d8f7c9b4-x2vkq", "Rollout shop/db"),
         (["DeploymentConfig shop/db", "ReplicaSet shop/db"], "db-x2vkq", "ReplicaSet shop/db"),
-        // Both name their pods so, and both have some.
+        // Ambiguous: both workloads have pods with such names.
         (["Deployment shop/db", "Rollout shop/db"], "db-5d8f7c9b4-x2vkq", nil),
-        // Kubernetes cuts names of pods.
+        // Kubernetes truncates long pod names.
         (["Deployment shop/\(long)", "Deployment shop/db"], "\(long)x2k4q", "Deployment shop/\(long)"),
         (["Deployment shop/\(long)-api", "Deployment shop/db"], "\(long)x2k4q", "Deployment shop/\(long)-api"),
         (["Deployment shop/\(long)-api", "Deployment shop/\(long)-web"], "\(long)x2k4q", nil),
     ]
 
-    /// - Parameter workloads: are down for ten seconds after the eviction.
+    /// - Parameter workloads: Workloads that are down for ten seconds after the eviction.
     private func report(moving pod: String, _ workloads: [String]) -> PeriodReport {
-        // A Deployment without pods, as one is that only lends its template to a Rollout.
+        // A Deployment without pods, like one that only provides the template for an Argo Rollout.
         var watch = RecordedClusterHealth([.web: .steps((-50_000, 0, 0))])
         for id in workloads.compactMap({ WorkloadID($0) }) {
             watch.workloads[id] = .steps((-50_000, 1, 1), (2, 0, 1), (12, 1, 1))

@@ -4,7 +4,7 @@ import Testing
 
 @testable import Reporting
 
-/// Every family of our metrics before Prometheus's own checker; with `make conformance`.
+/// Checks all of Evenkeel's metrics with Prometheus's `promtool`. Runs with `make conformance`.
 @Suite(.enabled(if: HeadlessBrowser.isEnabled, "make conformance installs Prometheus")) struct PromtoolTests {
     @Test func `promtool accepts the metrics without warnings`() throws {
         let process = Process()

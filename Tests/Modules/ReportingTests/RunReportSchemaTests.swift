@@ -54,7 +54,7 @@ struct RunReportSchemaTests {
     }
 }
 
-/// Any JSON.
+/// An arbitrary JSON value.
 enum TestJSON: Decodable, Equatable {
     case object([String: TestJSON])
     case array([TestJSON])

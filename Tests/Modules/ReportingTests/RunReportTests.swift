@@ -6,7 +6,7 @@ import Rollout
 import Testing
 
 struct RunReportTests {
-    /// One event each second; a run that has ended did so with the last one.
+    /// The events come one per second. A run that has ended did so with its last event.
     static let endings: [(String, [RunEvent], SingleRunReport.Run.State)] = [
         ("nothing yet", [], .running),
         ("finished", [.finished], .finished),
@@ -63,7 +63,7 @@ struct RunReportTests {
 
     // MARK: Nobody is told that something was done that was not
 
-    /// Of two nodes the second is skipped.
+    /// A run with two nodes, of which the second is skipped.
     private func skipping(because reason: SkipReason = .cordoned(by: nil)) -> TestJournal {
         var journal = TestJournal(waves: [["w-1"], ["w-2"]], [0.2: .admission])
         journal.addMaintenance(from: 1)
@@ -143,7 +143,7 @@ struct RunReportTests {
         #expect(journal.text(now: 90_000).hasPrefix("Maintenance crashed: 0 of 1 nodes done in \(Int(end)) s,"))
     }
 
-    /// The run's node was drained in second 10; a watcher has seen the rest of the day.
+    /// A day on which a run crashed after it drained its node in second 10. A watcher observed the rest of the day.
     private func day(
         _ workloads: [WorkloadID: HealthTimeline],
         then later: TestJournal.TimedEvents = [:]
@@ -157,7 +157,7 @@ struct RunReportTests {
     @Test func `after a crash, outages are unplanned again`() {
         let report = day([
             .agent: .steps((-50_000, 2, 2), (5, 0, 2), (8, 2, 2), (9000, 0, 2), (9060, 2, 2)),
-            // The pod that was moved finds no place for hours, so the workload is not whole before it fails again.
+            // The replacement pod is unschedulable for hours, so the workload has not recovered when it fails again.
             .database: .steps((-50_000, 2, 2), (2, 0, 2), (6, 1, 2), (9000, 0, 2), (9060, 2, 2)),
         ])
         #expect(report.workload(.agent)?.figures.plannedAndUnplannedSeconds == [3, 60])

@@ -5,11 +5,11 @@ import Planning
 import Reporting
 import Rollout
 
-/// A run's journal, written second by second.
+/// Builds the journal of a run for tests. Times are in seconds since the run's start.
 struct TestJournal {
-    /// Events by their second.
+    /// Events, keyed by their second.
     typealias TimedEvents = KeyValuePairs<Double, RunEvent>
-    /// How many pods are healthy from which second on; nil where nobody looks.
+    /// The number of healthy pods from each second on. Nil means unobserved.
     typealias HealthyPodCounts = KeyValuePairs<Double, Int?>
 
     var run = RunRecord(
@@ -53,7 +53,7 @@ struct TestJournal {
         }
     }
 
-    /// Cordoned at `start`, drained after 10 s, serviced for 30 s, back 2 s later.
+    /// Adds a node's maintenance: cordon at `start`, 10 s of drain, 30 s of work, and the uncordon 2 s later.
     mutating func addMaintenance(_ node: String = "w-1", from start: Double) {
         add([start: .cordoned(node: node), start + 10: .drained(node: node), start + 20: .step("kernel", on: node)])
         add([start + 40: .verified(node: node), start + 42: .uncordoned(node: node)])
@@ -79,7 +79,7 @@ struct TestJournal {
         )
     }
 
-    /// As `evenkeel report` prints it.
+    /// The report as `evenkeel report` prints it.
     func text(now: Double = 1000, width: Int = 100, color: Bool = false) -> String {
         PeriodTextRenderer.render(
             RunReportBuilder(entry, now: Self.at(now)).period(in: .gmt),
@@ -89,7 +89,7 @@ struct TestJournal {
     }
 }
 
-/// Of the first wave, and of the node `w-1` where no other is named.
+/// Shorthands for events. By default, they refer to the first wave and the node `w-1`.
 extension RunEvent {
     static let admission = RunEvent.waveAdmitted(wave: 1, healthy: [])
     static let cordon = RunEvent.cordoned(node: "w-1")

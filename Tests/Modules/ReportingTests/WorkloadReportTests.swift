@@ -5,7 +5,7 @@ import Rollout
 import Testing
 
 struct WorkloadReportTests {
-    /// Of a run that has seen this of the only pod of `web`.
+    /// The journal of a run that observed this health for the only pod of `web`.
     private func journal(_ script: TestJournal.TimedEvents, web health: TestJournal.HealthyPodCounts) -> TestJournal {
         var story = TestJournal(script)
         story.workload(.web, of: 1, health)
@@ -76,7 +76,7 @@ struct WorkloadReportTests {
 
     // MARK: Time that nobody looked at
 
-    /// Seconds down, seconds unobserved, and outages.
+    /// Returns the seconds down, the seconds unobserved, and the number of outages.
     private func sums(_ script: TestJournal.TimedEvents, web health: TestJournal.HealthyPodCounts) throws -> [Double] {
         let web = try web(journal(script, web: health))
         return [web.secondsDown, web.secondsUnobserved, Double(web.outages)]
@@ -90,7 +90,7 @@ struct WorkloadReportTests {
         #expect(try sums([10: .halt, 100: .resumed, 110: .finished], web: [0: 0, 101: 1]) == [10, 91, 1])
         #expect(TestJournal([10: .halt, 100: .resumed, 110: .finished]).report().totals.duration == 110)
         #expect(try sums([10: .halt, 500: .resumed, 600: .finished], web: [0: 1, 501: 1]) == [0, 491, 0])
-        // Who has started the process that goes on is written down before anything else.
+        // A resuming process records its session before any other event.
         let kim = RunEvent.takenUp(by: RunSession(user: "kim@bastion", process: 7, release: "1", plan: "", steps: []))
         #expect(try sums([10: .halt, 500: kim, 500: .resumed, 600: .finished], web: [0: 1, 501: 1]) == [0, 491, 0])
     }

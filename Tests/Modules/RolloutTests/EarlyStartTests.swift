@@ -2,9 +2,9 @@ import ClusterModel
 import Rollout
 import Testing
 
-/// Whom the eager pace asks to start beside the nodes that are out, and when nobody.
+/// Tests which nodes the eager pace proposes for an early start while other nodes are in maintenance.
 struct EarlyStartTests {
-    /// Four waves, the first of which is about to begin.
+    /// A run with four waves, of which the first is about to begin.
     private func ready(_ change: (inout RunSpec) -> Void = { _ in }) -> StateMachineHarness {
         var machine = StateMachineHarness([["a"], ["b"], ["c"], ["d"]], pods: .web(on: "c", "c")) { outline in
             outline.pace = .eager
@@ -31,7 +31,7 @@ struct EarlyStartTests {
         var machine = ready { $0.timeouts.recover = .seconds(600) }
         machine.admit(1)
         machine.pods[1].ready = false
-        // The default budget lets no second pod of the workload go.
+        // The default budget allows no eviction while one pod of the workload is unready.
         #expect(machine.askAgain(after: 10) == [["b", "d"]])
         #expect(machine.askAgain(after: 600) == [["b", "d"]])
         #expect(machine.askAgain(after: 10).isEmpty)
@@ -81,7 +81,8 @@ struct EarlyStartTests {
 }
 
 extension StateMachineHarness {
-    /// None of them could start, and so much later there is another look.
+    /// Reports that no node could start early, and observes the cluster again after `seconds`. Returns the new
+    /// candidates.
     fileprivate mutating func askAgain(after seconds: Int) -> [[String]] {
         handle(.noEarlyStart)
         return observe(after: .seconds(seconds)).earlyStartCandidates

@@ -3,7 +3,7 @@ import Planning
 import Rollout
 import Testing
 
-/// Which pods are asked to leave under budgets, waivers, and the policy's own limits.
+/// Tests which pods a run evicts under PDBs, waivers and the policy's own limits.
 struct EvictionBudgetTests {
     // MARK: Budgets and their waivers
 
@@ -12,7 +12,7 @@ struct EvictionBudgetTests {
         return DisruptionBudget(id: id, selector: LabelSelector(matchLabels: labels), rule: .minAvailable(.count(pods)))
     }
 
-    /// Both pods stand on the node, and their budget keeps both.
+    /// Both pods are on the node, and their PDB allows no eviction.
     private func stuck(_ waivers: [Waiver]) -> StateMachineHarness {
         StateMachineHarness(pods: .web(on: "a", "a")) { $0.waivers = waivers }
             .begun { $0.budgets = [budget("web", of: ["app": "web"], keeping: 2)] }
@@ -22,7 +22,7 @@ struct EvictionBudgetTests {
         var machine = stuck([.agreed(.impossibleBudget, "shop/web")])
         let waiver = "impossible-budget of shop/web is waived: agreed"
         machine.stateMachine.receive(.recorded(.cordoned(node: "a")), at: machine.now)
-        // Every request gets a no, until a minute later, when the operators had their time.
+        // Every eviction is refused. The run waits a minute so that operators can react.
         var effects = machine.observe()
         while case .evict(_, _, let pod)? = effects.first {
             effects = machine.record(.refused(pod, until: machine.now + .seconds(5)))
@@ -59,7 +59,7 @@ struct EvictionBudgetTests {
 
     // MARK: Operators
 
-    /// One pod that is all its budget keeps, beside one without a budget.
+    /// The node has a primary whose PDB allows no eviction, and a pod without a PDB.
     private func guarded(waivers: [Waiver] = []) -> StateMachineHarness {
         let primary = Pod.named("db-0", on: "a", of: .shop("StatefulSet", "db")) { $0.labels = ["role": "primary"] }
         return StateMachineHarness(pods: [primary] + .web(on: "a", "b")) {
@@ -126,7 +126,7 @@ struct EvictionBudgetTests {
         #expect(machine.observe() == [.eviction(of: "q")])
     }
 
-    /// Members of a StatefulSet may need a majority, and the last healthy pod of a Deployment is all that serves.
+    /// The pods of a StatefulSet may need a quorum. The last healthy pod of a Deployment is the only one that serves.
     @Test(arguments: [("StatefulSet", 2), ("Deployment", 1)])
     func `with an unready pod, a StatefulSet pod or the last healthy pod is not evicted`(kind: String, healthy: Int) {
         let id = WorkloadID.shop(kind, "db")
@@ -151,7 +151,7 @@ struct EvictionBudgetTests {
 
     private let serviceGroup: [WorkloadID] = [.shop("StatefulSet", "x"), .shop("StatefulSet", "y")]
 
-    /// - Parameter homes: where the pods run; nil where one has no place.
+    /// - Parameter homes: The node of each pod. Nil if the pod is unschedulable.
     @discardableResult private func observe(at homes: [String?], _ machine: inout StateMachineHarness) -> [RunEffect] {
         machine.pods = zip(serviceGroup, homes).map { .named("\($0.name)-0", on: $1, of: $0) }
         machine.workloads = serviceGroup.map { Workload(id: $0, replicas: 1) }
@@ -159,7 +159,7 @@ struct EvictionBudgetTests {
         return machine.observe()
     }
 
-    /// - Parameter waiting: how many pods of `x` have no other place than their node.
+    /// - Parameter waiting: The number of pods of `x` that wait for their own node.
     private func admission(waiting: Int? = nil) -> RunEvent {
         let healthy = zip(serviceGroup, [waiting, nil]).map { WorkloadHealth(workload: $0, healthy: 1, waiting: $1) }
         return .waveAdmitted(wave: 1, healthy: healthy)

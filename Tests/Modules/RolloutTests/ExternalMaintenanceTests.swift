@@ -3,7 +3,7 @@ import Planning
 import Rollout
 import Testing
 
-/// Colleagues who do something of their own while a campaign runs, and waves that have no proof.
+/// Tests external cordons and holds during a run, and waves that cannot be validated.
 struct ExternalMaintenanceTests {
     @Test func `an externally cordoned node is postponed, and skipped in the end`() {
         var machine = StateMachineHarness([["a"], ["b"]], steps: [])
@@ -31,7 +31,7 @@ struct ExternalMaintenanceTests {
         #expect(late.observe(after: .seconds(60)) == [.prove(wave: 1)])
     }
 
-    /// What comes of a first wave that has had no proof for its whole time.
+    /// The result after the first wave has failed validation for the whole timeout.
     private func unproven(_ machine: StateMachineHarness) -> (waves: [PlannedWave], reason: String, halts: Bool) {
         var machine = machine
         machine.observe()

@@ -1,7 +1,7 @@
 import Rollout
 import Testing
 
-/// A run that ends after a wave that somebody has named.
+/// Tests a run that the user has limited to end after a given wave.
 struct LastWaveTests {
     private let waves = [["a"], ["b"], ["c"]]
     private let reason = "wave 2 is done, and the run was to end there"

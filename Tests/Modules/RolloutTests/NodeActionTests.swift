@@ -2,7 +2,7 @@ import Testing
 
 @testable import Rollout
 
-/// What becomes of a node next, whatever people want of the run.
+/// Tests the next action for a node in each run mode.
 struct NodeActionTests {
     private static let modes: [RunMode] = [.normal, .pause, .stop, .stopSoon]
 

@@ -2,11 +2,11 @@ import ClusterModel
 import Rollout
 import Testing
 
-/// In which order pods leave, when a node counts as drained, and when it never will be.
+/// Tests the eviction order, when a node counts as drained, and when a drain fails.
 struct NodeDrainTests {
-    /// `p` has left the node `a`, which leaves for good, and `r` runs in its place.
+    /// A run that replaces the node `a`. The pod `p` was evicted, and its replacement `r` is running.
     ///
-    /// - Parameter lead: how far the run's time is ahead of the clock.
+    /// - Parameter lead: How far the run's time is ahead of the wall clock.
     private func emptied(
         ahead lead: Duration = .zero,
         _ change: (inout StateMachineHarness) -> Void
@@ -21,7 +21,7 @@ struct NodeDrainTests {
         return machine
     }
 
-    /// Also where the clock was set back by ten minutes since the run began.
+    /// This also holds if the clock was set back by ten minutes after the run began.
     @Test(arguments: [Duration.zero, .seconds(600)])
     func `a replaced node is drained once the new pods have been Ready for minReadySeconds`(lead: Duration) {
         var machine = emptied(ahead: lead) { $0.workloads[0].minReadySeconds = 30 }
@@ -99,7 +99,8 @@ struct NodeDrainTests {
 
     // MARK: Pods that the scheduler may place on a cordoned node
 
-    /// - Parameter age: how long before the start it became Ready; negative for after it.
+    /// - Parameter age: The seconds between the pod becoming Ready and the run's start. Negative if it became Ready
+    ///   after the start.
     private func tolerant(_ name: String, ready: Bool = true, age: Int? = nil) -> Pod {
         .named(name, on: "a", ready: ready) { pod in
             pod.tolerations = [Toleration(key: nil, exists: true)]
@@ -116,8 +117,8 @@ struct NodeDrainTests {
         #expect(machine.record(.gone("p")) == [.record(.drained(node: "a"))])
     }
 
-    /// A process that takes up a run knows its journal, and looks at the cluster for the first time. `web-p` was
-    /// evicted, and `new` has taken its place on the node; `web-old` was always there.
+    /// A resumed run that has read its journal and observes the cluster for the first time. `web-p` was evicted, and
+    /// `new` replaced it on the same node. `web-old` has been there all along.
     private func resumed(_ new: Pod, _ events: RunEvent...) -> StateMachineHarness {
         var machine = StateMachineHarness(pods: [new, tolerant("web-old", age: 600)])
         machine.admit(1)
@@ -154,7 +155,7 @@ struct NodeDrainTests {
         machine.pods[1] = .named("q2", on: "c")
         #expect(machine.observe().contains(.record(.drained(node: "a"))))
         #expect(!machine.record(.gone("q", from: "b")).contains(last))
-        // The cluster still shows it healthy.
+        // The cluster still shows the pod on the drained node as healthy.
         #expect(!machine.record(.drained(node: "a")).contains(last))
         #expect(!machine.record(.patched(), .verified(node: "a")).contains(last))
         #expect(machine.record(.uncordoned(node: "a")).contains(last))

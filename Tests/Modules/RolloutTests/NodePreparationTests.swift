@@ -1,9 +1,9 @@
 import Rollout
 import Testing
 
-/// What is done on all nodes before the first of them leaves service.
+/// Tests the preparation of all nodes before the first node is cordoned.
 struct NodePreparationTests {
-    /// It has asked for the preparation of all nodes.
+    /// A run that has requested the preparation of all nodes.
     private func machine(_ waves: [[String]] = [["a"], ["b"]], leader: String? = nil) -> StateMachineHarness {
         var machine = StateMachineHarness(waves, pods: .web(on: "b", "c")) {
             ($0.nodesToPrepare, $0.leader) = (Set(waves.joined()), leader)

@@ -2,12 +2,12 @@ import ClusterModel
 import Rollout
 import Testing
 
-/// When a node that has been served is fit to go back.
+/// Tests when a maintained node is ready to be uncordoned.
 struct NodeReturnTests {
     private let network = WorkloadID(kind: "DaemonSet", namespace: "kube-system", name: "network")
     private let verified = RunEffect.record(.verified(node: "a"))
 
-    /// The third pod is the network's on `a`.
+    /// The third pod is the network agent on `a`.
     private var withAgent: StateMachineHarness {
         var machine = StateMachineHarness(pods: .web(on: "b", "c") + [.named("network-x", on: "a", of: network)])
         machine.workloads = [Workload(id: network, replicas: 1)]
@@ -70,7 +70,7 @@ struct NodeReturnTests {
         #expect(!machine.record(failure).contains(.record(failure)))
     }
 
-    /// A machine may be back before the cluster has noticed that it was away: its Node says what it said before.
+    /// A machine may reboot before the cluster notices its absence. Its Node object then still has the old status.
     @Test func `a rebooted node is verified only after its kubelet reports the new boot ID`() {
         var report = StepReport(name: "patch", outcome: .done)
         report.bootID = "new"

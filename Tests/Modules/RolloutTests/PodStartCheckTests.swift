@@ -3,13 +3,13 @@ import Planning
 import Rollout
 import Testing
 
-/// A node is back only when a pod has started on it since its last step.
+/// A node counts as back only after a pod has started on it since its last step.
 struct PodStartCheckTests {
     private static let solo = WorkloadID.shop("Deployment", "solo")
     private static let noProbe = RunEvent.probeUnavailable(node: "a", reason: "no right")
     private static let hanging = Pod.named("new", on: "a", ready: false) { $0.phase = .pending }
 
-    /// The step has just ended on `a`, and `b` is next.
+    /// A run whose step has just ended on `a`. The node `b` is next.
     private func maintained(
         pods: [Pod] = .web(on: "b", "c"),
         _ change: (inout RunSpec) -> Void = { _ in }
@@ -34,7 +34,7 @@ struct PodStartCheckTests {
         return machine
     }
 
-    /// `b` is drained, and the replacement of its pod hangs on `a`.
+    /// `b` is drained, and the replacement of its pod is stuck in Pending on `a`.
     private func withHangingPod() -> StateMachineHarness {
         var machine = unproven()
         machine.pods[0] = Self.hanging

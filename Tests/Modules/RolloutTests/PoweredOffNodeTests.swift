@@ -2,9 +2,9 @@ import ClusterModel
 import Rollout
 import Testing
 
-/// A node that leaves for good, and whose machine is said to be off.
+/// Tests replacing a node whose machine is declared as powered off.
 struct PoweredOffNodeTests {
-    /// Up to the node's cordon.
+    /// A run that has just cordoned the powered-off node.
     private func evacuating() -> StateMachineHarness {
         var machine = StateMachineHarness(steps: [], pods: .web(on: "a", "b")) { $0.returnsNodes = false }
         (machine.nodes[0].ready, machine.pods[0].ready) = (false, false)

@@ -3,11 +3,11 @@ import Planning
 import Rollout
 import Testing
 
-/// What a run does between the return of its last node and its end.
+/// Tests the rebalancing between the return of the last node and the end of the run.
 struct RebalanceTests {
     private func heavy(_ name: String) -> Pod { .named(name, on: "a") { $0.requests = Resources(cpu: 1500, pods: 1) } }
 
-    /// All pods stood on `a` when the only wave was over, and the first of them is asked to leave.
+    /// A run whose only wave has ended with all pods on `a`. The eviction of the first pod is requested.
     private func moving() throws -> StateMachineHarness {
         var machine = StateMachineHarness([["c"]], pods: ["1", "2"].map(heavy)) { $0.rebalances = true }.begun(
             .maintained("c")
@@ -18,7 +18,7 @@ struct RebalanceTests {
         return machine
     }
 
-    /// Nil where another pod is to move.
+    /// The summary of the rebalancing. Nil if another pod is still to move.
     private func sum(_ machine: StateMachineHarness) -> RebalanceSummary? {
         if case .rebalanced(let sum)? = machine.stateMachine.nextRelocation(mayMove: true) { sum } else { nil }
     }

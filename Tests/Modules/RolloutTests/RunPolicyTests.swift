@@ -3,11 +3,11 @@ import Planning
 import Rollout
 import Testing
 
-/// What a plan's policy asks of the run: canaries, several versions, replacements and Jobs.
+/// Tests how a run follows the plan's policy: canaries, upgrades with several hops, node replacement and Jobs.
 struct RunPolicyTests {
     // MARK: Canary
 
-    /// Its first wave is about to end.
+    /// A run whose first wave is about to end.
     private func soaking(isCanary: Bool = true) -> StateMachineHarness {
         StateMachineHarness([["a"], ["b"]], pods: .web(on: "b", "c")) {
             ($0.waves[0].isCanary, $0.soak) = (isCanary, .seconds(60))

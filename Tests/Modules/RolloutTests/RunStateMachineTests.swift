@@ -3,7 +3,7 @@ import Planning
 import Rollout
 import Testing
 
-/// The machine as tables of events and effects: no I/O, no clock, no waiting.
+/// Tests the state machine with events and their expected effects. There is no I/O, no real clock and no waiting.
 struct RunStateMachineTests {
     @Test func `nothing happens before the cluster is observed, and a wave starts with its proof`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b"))
@@ -20,7 +20,7 @@ struct RunStateMachineTests {
         #expect(machine.handle(.tick, after: .seconds(2)) == [.prove(wave: 1)])
     }
 
-    /// RabbitMQ's operator allows a week for the end of a broker, and a drain lasts half an hour at most.
+    /// RabbitMQ's operator gives a broker a grace period of a week, but a drain lasts half an hour at most.
     @Test func `a grace period of a week does not make a wave too long for its window`() {
         let window = MaintenanceWindow(days: Set(0...6), start: 0, end: 120, zone: .utc)
         var machine = StateMachineHarness(pods: .web(on: "a", "b")) { $0.windows = WindowSchedule([window]) }
@@ -81,7 +81,7 @@ struct RunStateMachineTests {
         return machine
     }
 
-    /// Of a wave of two, `a` was being served when the run was stopped, and `b` had gone back.
+    /// The journal of a stopped wave of two nodes: `a` was in maintenance, and `b` was uncordoned again.
     private let halfBegun: [RunEvent] = [
         .cordoned(node: "a"), .cordoned(node: "b"), .drained(node: "a"), .interrupted, .uncordoned(node: "b"),
     ]
@@ -115,7 +115,7 @@ struct RunStateMachineTests {
         #expect(machine.observe().contains(.step(0)))
     }
 
-    /// At the eager pace `a` is done before its wave is, and the run was paused then.
+    /// At the eager pace, `a` is done before its wave is. The run was paused at that point.
     @Test func `a replan does not repeat a finished node`() {
         var machine = replayed([["a", "b"], ["c"]], .maintained())
         machine.replay([.recovered(node: "a"), .interrupted, .resumed, newPlan])

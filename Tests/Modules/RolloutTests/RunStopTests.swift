@@ -2,12 +2,12 @@ import ClusterModel
 import Rollout
 import Testing
 
-/// What becomes of nodes whose service has ended or begun when a run stops.
+/// Tests what happens to nodes with started or finished maintenance when a run stops.
 struct RunStopTests {
     private let gateCheck = RunEffect.checkGate(gate: "driver", place: .node("a"))
     private let closed = RunEvent.gateClosed(gate: "driver", place: .node("a"), reason: "no driver")
 
-    /// Node `a` is served, and its gate has not opened yet.
+    /// The maintenance of node `a` is finished, and its gate has not opened yet.
     private func maintained(_ last: RunEvent...) -> StateMachineHarness {
         StateMachineHarness { $0.gates = GateNames(nodes: ["driver"]) }.begun(.afterFirstStep + last)
     }
@@ -73,7 +73,7 @@ struct RunStopTests {
         #expect(machine.record(.failed(.inMaintenance, "exit status 1")) == [.step(0, on: "b")], "it holds no place")
     }
 
-    /// Why an abort leaves node `a` cordoned, which has the first of its two steps behind it when these events come.
+    /// The reason why an abort leaves node `a` cordoned. The node has finished the first of two steps before `events`.
     private func reasonToLeave(after events: [RunEvent]) -> String? {
         var machine = StateMachineHarness(steps: ["patch", "restart"]).begun()
         machine.replay(.afterFirstStep + events)

@@ -2,9 +2,9 @@ import ClusterModel
 import Planning
 import Rollout
 
-/// A machine under test, with a small cluster that the test changes as it likes.
+/// Drives a `RunStateMachine` with a small cluster that the test can change freely.
 ///
-/// Whatever tells it something returns what is to be done now, without the moments to come back at.
+/// Each method that sends an input returns the resulting effects, without the `wake` effects.
 struct StateMachineHarness {
     static let start = Instant(milliseconds: 1_000_000)
     static let web = WorkloadID(kind: "Deployment", namespace: "shop", name: "web")
@@ -15,9 +15,9 @@ struct StateMachineHarness {
     var budgets: [DisruptionBudget] = []
     var workloads = [Workload(id: web, replicas: 2)]
     var serviceGroups: [WorkloadID: [WorkloadID]] = [:]
-    /// What API servers are at, by node, as far as their pods tell.
+    /// The versions of the API servers, by node, as their pods show them.
     var servers: [String: Version] = [:]
-    /// False where the cluster does not show yet what the run has cordoned.
+    /// False if the observed cluster does not yet show the run's cordons.
     var showsCordons = true
     private(set) var now = Self.start
 
@@ -35,9 +35,9 @@ struct StateMachineHarness {
         (stateMachine, self.pods) = (RunStateMachine(outline), pods)
     }
 
-    /// With its first wave admitted, and these events behind it.
+    /// A copy with the first wave admitted and `events` recorded.
     ///
-    /// - Parameter change: makes the cluster what it is at the first look.
+    /// - Parameter change: Sets up the cluster before it is first observed.
     func begun(
         _ events: [RunEvent] = [],
         _ change: (inout StateMachineHarness) -> Void = { _ in }
@@ -58,14 +58,14 @@ struct StateMachineHarness {
         return stateMachine.handle(input, at: now).filter { if case .wake = $0 { false } else { true } }
     }
 
-    /// Tells the machine of the cluster as it is, `after` more time.
+    /// Advances the clock by `duration`, and sends the current cluster to the state machine.
     @discardableResult mutating func observe(after duration: Duration = .zero) -> [RunEffect] {
         var cluster = Cluster(nodes: nodes.map(cordoned), pods: pods, workloads: workloads, budgets: budgets)
         (cluster.effectiveServerVersions, cluster.serviceGroups) = (servers, serviceGroups)
         return handle(.observed(cluster), after: duration)
     }
 
-    /// As the run has left it.
+    /// The node, cordoned if the run has cordoned it.
     private func cordoned(_ node: Node) -> Node {
         guard showsCordons, stateMachine.nodes[node.name]?.isCordoned == true, !node.unschedulable else { return node }
         var node = node
@@ -73,23 +73,23 @@ struct StateMachineHarness {
         return node
     }
 
-    /// Tells the machine of events that the journal holds by now; what it wants after the last of them.
+    /// Reports events as written to the journal. Returns the effects after the last event.
     @discardableResult mutating func record(_ events: [RunEvent]) -> [RunEffect] {
         events.map { handle(.recorded($0)) }.last ?? []
     }
 
     @discardableResult mutating func record(_ events: RunEvent...) -> [RunEffect] { record(events) }
 
-    /// As a new process reads its journal: nothing is decided on the way.
+    /// Applies events as a new process does when it reads its journal, without computing effects.
     mutating func replay(_ events: [RunEvent]) { for event in events { stateMachine.apply(event, at: now) } }
 
-    /// - Parameter waiting: how many pods have no other place than their node.
+    /// - Parameter waiting: The number of pods that wait for their own node.
     @discardableResult mutating func admit(_ wave: Int, waiting: Int? = nil) -> [RunEffect] {
         let health = WorkloadHealth(workload: Self.web, healthy: pods.count(where: \.isHealthy), waiting: waiting)
         return record(.waveAdmitted(wave: wave, healthy: [health]))
     }
 
-    /// Admits a wave of one node without pods, and takes it to its end.
+    /// Admits a wave with one node that has no pods, and runs the wave to its end.
     @discardableResult mutating func play(wave: Int, on node: String) -> [RunEffect] {
         admit(wave)
         return record(.maintained(node) + [.waveFinished(wave: wave)])
@@ -97,7 +97,7 @@ struct StateMachineHarness {
 }
 
 extension Pod {
-    /// Its name is its UID too.
+    /// A test pod whose UID is its name.
     static func named(
         _ name: String,
         on node: String?,
@@ -132,7 +132,7 @@ extension Waiver {
     }
 }
 
-// The node is `a` wherever none is named.
+// Shorthands for events. The default node is `a`.
 
 extension RunEvent {
     static func admitted(_ healthy: Int, of workload: WorkloadID = StateMachineHarness.web) -> RunEvent {
@@ -163,10 +163,10 @@ extension RunEvent {
 extension [RunEvent] {
     static func emptied(_ node: String = "a") -> [RunEvent] { [.cordoned(node: node), .drained(node: node)] }
 
-    /// Up to the end of its first step.
+    /// The events of node `a` from its cordon to the end of its first step.
     static let afterFirstStep: [RunEvent] = [.cordoned(node: "a"), .drained(node: "a"), .patched()]
 
-    /// From its cordon to its return.
+    /// The events of a node from its cordon to its uncordon.
     static func maintained(_ node: String = "a") -> [RunEvent] {
         emptied(node) + [.patched(node), .verified(node: node), .uncordoned(node: node)]
     }
@@ -187,7 +187,7 @@ extension RunEffect {
 extension [RunEffect] {
     static let end: [RunEffect] = [.record(.finished), .conclude(.finished)]
 
-    /// The nodes of each invitation.
+    /// The candidate nodes of each early start request.
     var earlyStartCandidates: [[String]] {
         compactMap { if case .proveEarlyStart(let nodes, _) = $0 { nodes } else { nil } }
     }

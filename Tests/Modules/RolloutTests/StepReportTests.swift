@@ -1,7 +1,7 @@
 import Rollout
 import Testing
 
-/// What a report says of a step that failed.
+/// Tests the message for a failed step.
 struct StepReportTests {
     private func failureMessage(_ output: String) -> String {
         StepReport(name: "upgrade", outcome: .failed, output: output, failure: "exit status 1").failureMessage
@@ -12,7 +12,7 @@ struct StepReportTests {
         #expect(failureMessage("") == "step “upgrade”: exit status 1")
     }
 
-    /// As kubeadm writes it.
+    /// The output is in the format of kubeadm.
     @Test func `a line marked as an error is preferred over the hint after it`() {
         let hint = "To see the stack trace of this error execute with --v=5 or higher"
         let preflight = """

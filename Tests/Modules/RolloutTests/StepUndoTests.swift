@@ -1,12 +1,12 @@
 import Rollout
 import Testing
 
-/// What becomes of a node whose step has failed, where the step can be taken back.
+/// Tests what happens to a node after a step with an undo script has failed.
 struct StepUndoTests {
     private let failure = RunEvent.failed(.inMaintenance, "exit status 3")
     private let undoing = RunEvent.undoing(node: "a", step: 0)
 
-    /// Its only step has failed, and the node is about to.
+    /// A run whose only step has failed. The node's failure is not recorded yet.
     private func failing(isUndone: Bool, undoesFailures: Bool = true) -> StateMachineHarness {
         var report = StepReport(name: "patch", outcome: .failed, failure: "exit status 3")
         if isUndone { report.isUndone = true }
@@ -41,7 +41,8 @@ struct StepUndoTests {
         #expect(machine.record(.aborting(by: "kim")) == [.uncordon(node: "a")])
     }
 
-    /// The second of two steps has failed, both can be taken back, and these events came before the process died.
+    /// A resumed run whose second of two steps has failed. Both steps can be undone. `events` happened before the
+    /// process died.
     private func resumed(after events: RunEvent..., failing phase: NodePhase = .inMaintenance) -> StateMachineHarness {
         var machine = StateMachineHarness(steps: ["patch", "restart"], pods: .web(on: "b", "c")) {
             ($0.undoesFailures, $0.undoableSteps) = (true, ["a": [0, 1]])

@@ -3,7 +3,7 @@ import Planning
 import Rollout
 import Testing
 
-/// A run of `evenkeel maintain` or the agent ends its process where another run would sleep.
+/// A run of `evenkeel maintain` or of the agent exits where an interactive run would sleep.
 struct UnattendedRunTests {
     /// The test begins at 00:16 on a Thursday, and this window closes at 01:00.
     private static let thursdays = WindowSchedule([MaintenanceWindow(days: [4], start: 0, end: 60, zone: .utc)])

@@ -3,7 +3,7 @@ import Planning
 import Rollout
 import Testing
 
-/// Workloads whose controllers nobody reads: as many pods are wanted as there were.
+/// Tests workloads whose controllers Evenkeel does not read. Their expected pods are the last known number of pods.
 struct UnknownReplicaCountTests {
     private let kafka = WorkloadID.shop("StrimziPodSet", "kafka")
 
@@ -11,7 +11,7 @@ struct UnknownReplicaCountTests {
         .named(name, on: ["p": "a", "q": "b", "r": "c"][name], of: kafka) { $0.uid = uid ?? name }
     }
 
-    /// One pod on each of three nodes, which leave one after another; the first wave is admitted.
+    /// Three nodes with one pod each. Two of the nodes are drained in turn, and the first wave is admitted.
     private func machine() -> StateMachineHarness {
         var machine = StateMachineHarness([["a"], ["b"]], pods: ["p", "q", "r"].map { pod($0) })
         machine.observe()
@@ -19,7 +19,7 @@ struct UnknownReplicaCountTests {
         return machine
     }
 
-    /// Whether a proof would find that the node may leave.
+    /// True if the planner finds that the node can be drained now.
     private func mayLeave(_ node: String, _ machine: StateMachineHarness) throws -> Bool {
         let cluster = try #require(machine.stateMachine.cluster).snapshot
         let campaign = PlanRequest(purpose: .maintenance, nodeNames: [node])
@@ -47,7 +47,7 @@ struct UnknownReplicaCountTests {
         #expect(try mayLeave("b", machine))
     }
 
-    /// Of two pods on the node the first has left, and the second stays for now.
+    /// A node with two pods. The first was evicted, and the second has to wait.
     private func halfEmptied(kind: String) -> StateMachineHarness {
         let id = WorkloadID.shop(kind, "cart")
         var machine = StateMachineHarness(pods: ["p", "q"].map { .named($0, on: "a", of: id) })
@@ -55,7 +55,7 @@ struct UnknownReplicaCountTests {
         #expect(machine.record(.admitted(2, of: id), .cordoned(node: "a")) == [.eviction(of: "p")])
         machine.record(.evicted("p"))
         machine.pods.removeFirst()
-        // A CloneSet makes the next pod while the old one ends, the others only after that.
+        // A CloneSet creates the replacement while the old pod terminates. The other controllers create it afterwards.
         if kind == "CloneSet" { machine.pods.append(.named("r", on: nil, of: id)) }
         machine.observe()
         #expect(machine.record(.gone("p")).isEmpty)
@@ -67,7 +67,7 @@ struct UnknownReplicaCountTests {
         _ = halfEmptied(kind: kind)
     }
 
-    /// Nobody knows whether its controller ever makes a pod again.
+    /// Evenkeel cannot know whether this controller will ever recreate a pod.
     @Test func `an unknown controller gets a minute to recreate a pod before the next eviction`() {
         var machine = halfEmptied(kind: "VitessShard")
         #expect(machine.observe(after: .seconds(59)).isEmpty)
@@ -106,7 +106,7 @@ struct UnknownReplicaCountTests {
         #expect(machine.stateMachine.cluster?.expectedPods(of: kafka) == 3)
     }
 
-    /// One pod is missing after the rest, and nobody makes it again.
+    /// A run that is resumed after the pause `rest`. One pod is still missing and is never recreated.
     private func resumed(after rest: Duration) -> StateMachineHarness {
         var machine = StateMachineHarness([["a"], ["b"]], pods: [pod("q"), pod("r")])
         machine.replay([.admitted(3, of: kafka), .cordoned(node: "a"), .evicted("p"), .gone("p")])
@@ -120,7 +120,7 @@ struct UnknownReplicaCountTests {
         #expect(try mayLeave("b", resumed(after: .seconds(3600))))
         var machine = resumed(after: .seconds(60))
         #expect(try !mayLeave("b", machine))
-        // An autoscaler may have removed it.
+        // The run stops waiting, because an autoscaler may have removed the pod.
         machine.handle(.tick, after: RunTimeouts().recover - .seconds(60))
         #expect(try mayLeave("b", machine))
     }

@@ -2,9 +2,9 @@ import ClusterModel
 import Rollout
 import Testing
 
-/// The cluster does not answer for longer than a deadline.
+/// Tests API outages that last longer than a timeout of the run.
 struct WatchGapTests {
-    /// Node `a` has all its steps behind it; where `isBlind`, the last one ended while the cluster could not be seen.
+    /// Node `a` has finished all its steps. If `isInWatchGap` is true, the last step ended during an API outage.
     private func maintained(isInWatchGap: Bool) -> StateMachineHarness {
         var machine = StateMachineHarness().begun(.emptied())
         machine.nodes[0].ready = false

@@ -1,11 +1,11 @@
-// Silence: of a machine that is gone without a word, and of connections that only have nothing to do.
+// Tests silent connections: a peer that has vanished, and connections that are only idle.
 import Foundation
 import SSH
 import TestSupport
 import Testing
 
 @Suite struct DeadPeerTests {
-    /// Side by side, as each takes seconds of real time.
+    /// The three cases run concurrently, because each takes seconds of real time.
     @Test func `silence ends a connection only where the other side is gone`() async throws {
         async let gone: Void = goneMachineIsNoticed()
         async let asked: Void = idleConnectionAnswersTheServer()
@@ -24,13 +24,14 @@ import Testing
     private func idleServerBehindJumpHostStays() async throws {
         try await TestSSHServer.connected { server, jump in
             let last = try await server.connect(timeouts: SSHTimeouts(keepalive: .milliseconds(500)), through: jump)
-            // Longer than three times the silence that would end it.
+            // The command is silent for longer than the three keepalive intervals after which a connection counts as
+            // lost.
             #expect(try await last.output(of: "sleep 2; echo on") == "on\n")
             try await last.expectUsable()
         }
     }
 
-    /// An sshd in a network of its own is cut off, where this user may make networks.
+    /// Cuts off an sshd in its own network namespace. Does nothing if this user may not create namespaces.
     private func goneMachineIsNoticed() async throws {
         let (near, far, network, cable) = ("10.213.7.1", "10.213.7.2", "evenkeel-\(getpid())", "ek\(getpid())")
         func succeeds(_ script: String) async throws -> Bool {
@@ -57,7 +58,7 @@ import Testing
                 let endpoint = SSHEndpoint(host: far, port: server.port, user: server.endpoint.user)
                 let connection = try await server.connect(to: endpoint, timeouts: SSHTimeouts(keepalive: .seconds(1)))
                 let running = await connection.startLongCommand(timeout: .seconds(30))
-                // What is sent there is still taken, and nothing comes back.
+                // The server still receives packets, but its replies are dropped.
                 try await runProgram("ip", "-n", network, "route", "add", "blackhole", near)
                 await expectFailure("\(endpoint): connection lost") { try await running.value }
                 #expect(!connection.isOpen)

@@ -1,4 +1,4 @@
-// Servers with which an older libssh2 has no algorithm in common.
+// Tests servers that share no algorithm with an older libssh2.
 import Foundation
 import TestSupport
 import Testing
@@ -9,7 +9,7 @@ import Testing
     private static let macs = ["Ciphers aes256-ctr", "MACs hmac-sha2-512-etm@openssh.com,umac-128-etm@openssh.com"]
     private static let ciphers = ["Ciphers chacha20-poly1305@openssh.com,aes256-gcm@openssh.com"]
 
-    /// The last of the host keys is the known one.
+    /// The description, sshd settings and host key types of each server. The client knows only the last host key.
     private static let servers: [(String, [String], [String])] = [
         ("only MACs over the encrypted data", macs, ["ed25519"]),
         ("only ciphers that check the data", ciphers, ["ed25519"]), ("only an RSA host key", [], ["rsa"]),

@@ -1,4 +1,4 @@
-// What known_hosts files say about keys.
+// Tests how host keys are checked against known_hosts files.
 import TestSupport
 import Testing
 
@@ -136,7 +136,7 @@ import Testing
     }
 }
 
-/// Random and mutated files: a verdict, but no crash and no hang, and never trust in a key that is not there.
+/// Parses random and mutated files. The parser must not crash or hang, and must never trust a key that is not listed.
 @Suite struct KnownHostsFuzzTests {
     private static let key = "AAAAC3NzaC1lZDI1NTE5AAAAIBCh3qcRzaktSvcsGIIoQ9plGpERWgn5PYcN5VlbbNQp"
     private static let unknownKey = "AAAAC3NzaC1lZDI1NTE5AAAAIBCh3qcRzaktSvcsGIIoQ9plGpERWgn5PYcN5VlbbNQq"
@@ -176,7 +176,7 @@ import Testing
             }
         }
         let verdict = try judge(String(decoding: bytes, as: UTF8.self))
-        // One letter may by chance become the stranger's.
+        // A mutation may by chance turn the listed key into the unknown key.
         if !String(decoding: bytes, as: UTF8.self).contains(Self.unknownKey) { #expect(verdict != .trusted) }
     }
 

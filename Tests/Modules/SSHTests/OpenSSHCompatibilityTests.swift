@@ -1,4 +1,4 @@
-// The same way as `ssh HOST`, judged by `ssh` itself.
+// Checks that a configuration resolves to the same host, user and route as in `ssh` itself.
 import Foundation
 import TestSupport
 import Testing
@@ -6,7 +6,7 @@ import Testing
 @testable import SSH
 
 @Suite struct OpenSSHCompatibilityTests {
-    /// OpenSSH asks the system for the home, whatever `HOME` says.
+    /// OpenSSH takes the home folder from the user database and ignores `HOME`.
     private static let environment = SSHConfigEnvironment.current(
         home: getpwuid(getuid()).map { String(cString: $0.pointee.pw_dir) } ?? "/"
     )
@@ -44,7 +44,7 @@ import Testing
     }
 }
 
-/// Configurations made of the parts that people's have.
+/// Generates random configurations from lines that real configurations have.
 private enum RandomSSHConfig {
     private static let names = [
         "n1", "n2", "N1", "web-1", "db1", "db.x", "app.x", "bastion", "10.3.0.9", "10.2", "fd00::1",

@@ -1,18 +1,18 @@
-// What `ssh` itself makes of a configuration.
+// Resolves configurations with the real `ssh`, as a reference for tests.
 import Foundation
 
 @testable import SSH
 
-/// A configuration, and the server that is asked for.
+/// An ssh configuration, and the host to resolve in it.
 struct SSHConfigCase: Decodable {
     var name: String
     var config: String
     var host: String
 }
 
-/// Asks `ssh -G` about many configurations with one process, as each takes a moment to start.
+/// Runs `ssh -G` on many configurations from one shell script, because starting a process for each is slow.
 enum OpenSSHConfigOracle {
-    /// What both sides can tell of a server.
+    /// The settings of a host that both `ssh -G` and Evenkeel can report.
     struct ResolvedSettings: Equatable {
         var host = ""
         var port = ""
@@ -30,7 +30,7 @@ enum OpenSSHConfigOracle {
         "inc2": "Host *\n User inner\nHost zz\n",
     ]
 
-    /// - Returns: the file of each case, and the answer, which is nil where `ssh` refuses it.
+    /// - Returns: The file and the resolved settings of each case. The settings are nil if `ssh` rejects the file.
     static func ask(
         _ cases: [SSHConfigCase],
         in folder: String
@@ -40,7 +40,7 @@ enum OpenSSHConfigOracle {
         }
         for (name, text) in included { try write(text, name) }
         for (index, item) in cases.enumerated() {
-            // Paths take the place of names that would be looked for in the user's own folder.
+            // Makes the includes absolute, because `ssh` would search for them in the user's own folder.
             try write(item.config.replacing("Include inc", with: "Include \(folder)/inc"), "\(index).conf")
             try write(item.host, "\(index).host")
         }
@@ -54,7 +54,8 @@ enum OpenSSHConfigOracle {
         }
     }
 
-    /// `ssh -G` shows the files of keys and certificates without their tokens replaced, and those of known hosts with.
+    /// `ssh -G` expands tokens in known-hosts paths, but not in key and certificate paths. So the script passes those
+    /// paths as `UserKnownHostsFile`.
     private static let script = #"""
         cd "$0" || exit 1
         index=0
@@ -99,7 +100,7 @@ enum OpenSSHConfigOracle {
 extension OpenSSHConfigOracle.ResolvedSettings {
     init(_ found: ResolvedSSHHost) {
         (host, port, user, hostKeyAlias) = (found.host, "\(found.port)", found.user, found.hostKeyAlias)
-        // Blanks part names in the other answer.
+        // Splits paths at blanks, because the output of `ssh -G` is split in the same way.
         func parts(_ paths: [String]) -> [String] {
             paths.flatMap { $0.split(whereSeparator: \.isWhitespace).map(String.init) }
         }

@@ -1,4 +1,4 @@
-// Logins with each kind of key and certificate, from a file and from an agent.
+// Tests logins with each kind of key and certificate, from a file and from an agent.
 import Foundation
 import NIOCore
 import NIOPosix
@@ -20,21 +20,21 @@ import Testing
                 try await server.addToAgent(server.userKey)
                 try await server.expectLogin(agent)
 
-                // From here on the server knows no keys, only the authority that has signed the user's one.
+                // From here on, the server trusts no single key, only the authority that signed the user's key.
                 try await SSHKeyPairPool.shared.write(to: authority)
                 try await runProgram("ssh-keygen", "-qs", authority, "-I", "me", "-n", NSUserName(), server.userKey)
                 try server.write("cert-authority \(server.publicKey("authority"))\n", to: "user.pub")
                 await #expect(throws: SSHError.self) { try await server.connect(with: [server.credential, agent]) }
                 try await server.expectLogin(.certificateFile(path: certificate), server.credential)
                 try await server.expectLogin(.certificateFile(path: certificate), agent)
-                // ssh-add takes the certificate beside the key along.
+                // `ssh-add` also loads the certificate next to the key.
                 try await server.addToAgent(server.userKey)
                 try await server.expectLogin(agent)
             }
         }
     }
 
-    /// Without a format it is OpenSSH's own.
+    /// Pairs of a key format and a passphrase. An empty format means OpenSSH's own.
     private static let formats =
         TestThoroughness.cases(2, among: [("PEM", "open sesame"), ("PEM", ""), ("", ""), ("PKCS8", "")]) + [
             ("", "open sesame")
@@ -189,7 +189,7 @@ extension TestSSHServer {
         }
     }
 
-    /// Runs `body` beside a real ssh-agent, whose socket is `agent` in the folder.
+    /// Runs `body` with a real ssh-agent, whose socket is `agent` in the server's folder.
     fileprivate func withAgent(_ body: (SSHCredential) async throws -> Void) async throws {
         let process = try ChildProcess("/usr/bin/ssh-agent", ["-D", "-a", path("agent")])
         defer { process.terminate() }

@@ -1,4 +1,4 @@
-// Commands over a real sshd.
+// Runs commands through a real sshd.
 import Foundation
 import NIOCore
 import SSH
@@ -56,7 +56,7 @@ import Testing
         }
     }
 
-    /// The server asks for new keys after nearly every packet, also while a request or an end of input is on its way.
+    /// The server requests new keys after nearly every packet, also while a request or an EOF is in transit.
     @Test func `key exchanges amid many short commands lose no request and no input`() async throws {
         try await TestSSHServer.connected(["RekeyLimit 16"]) { _, connection in
             try await atOnce(6) { worker in

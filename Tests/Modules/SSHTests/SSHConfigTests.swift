@@ -1,4 +1,4 @@
-// The user's ssh configuration.
+// Tests reading the user's ssh configuration.
 import Foundation
 import TestSupport
 import Testing

@@ -1,4 +1,4 @@
-// Reaching and trusting a server.
+// Tests connecting to a server and verifying its host key.
 import Foundation
 import NIOCore
 import TestSupport
@@ -14,7 +14,7 @@ import Testing
             let closed = SSHEndpoint(host: host, port: FreePort.take(), user: "nobody")
             await #expect(throws: SSHError.connectionRefused(closed)) { try await closed.dial() }
         }
-        // No name server is asked for such a name.
+        // This name is malformed, so no DNS server is queried.
         let unknown = SSHEndpoint(host: "no..host.invalid", user: "nobody")
         await #expect(throws: SSHError.unreachable(unknown, reason: "the name does not resolve")) {
             try await unknown.dial()
@@ -97,7 +97,7 @@ import Testing
 
     // MARK: Trusting
 
-    /// With libssh2, and with the program `ssh` where that lacks the cipher.
+    /// Runs with libssh2, and with the `ssh` program if libssh2 lacks the cipher.
     @Test(arguments: ["", "Ciphers chacha20-poly1305@openssh.com"])
     func `a new host key is recorded once, also in a new folder, and a changed key is rejected`(
         setting: String
@@ -156,7 +156,7 @@ import Testing
             await expect(changed, .strict(KnownHosts(text: listed, source: path)))
             await expect(changed, .acceptNew(try file(listed)))
 
-            // Another connection has just found the server new, and its file had no last line end.
+            // Simulates another connection that has just added the server to a file without a final newline.
             let shared = try file("# comment")
             try shared.verify(KnownHostsTests.key(KnownHostsTests.a), of: server.endpoint)
             await expectFailure("HOST KEY CHANGED") { try await server.connect(trusting: .acceptNew(shared)) }

@@ -1,4 +1,4 @@
-// What goes wrong on the way: each fault ends in time, with one clear message.
+// Tests network and server faults. Each must end in time, with one clear message.
 import Foundation
 import NIOCore
 import Synchronization
@@ -7,10 +7,10 @@ import Testing
 
 @testable import SSH
 
-/// A fault, made to happen from beginning to end.
+/// A scenario that provokes one fault from start to end.
 struct FaultScenario: Sendable, CustomTestStringConvertible {
     let testDescription: String
-    /// The error has one of these texts.
+    /// The error must contain one of these texts.
     let messages: [String]
     let happen: @Sendable () async throws -> Void
 
@@ -23,7 +23,7 @@ struct FaultScenario: Sendable, CustomTestStringConvertible {
     private static let lateBanner = "banner took longer"
     private static let soon = Duration.milliseconds(300)
 
-    /// Only root may mount.
+    /// The disk faults run only as root, because they mount a file system.
     static let all = beforeLogin + afterLogin + (getuid() == 0 ? ofDisks : [])
 
     private static let beforeLogin: [FaultScenario] = [
@@ -39,7 +39,8 @@ struct FaultScenario: Sendable, CustomTestStringConvertible {
         FaultScenario("endless banner", noHandshake, lateBanner) { try await dial(.repeats("welcome\r\n")) },
         FaultScenario("endless line", noHandshake, lateBanner) { try await dial(.repeats("SSH-2.0-welcome ")) },
         FaultScenario("reset in the greeting", noBanner) { try await inHandshake(.reset, after: 1) },
-        // Both banners and the server's algorithms are fewer bytes; the client's own, sent after the banner, make it more.
+        // Both banners and the server's algorithm list are below 1,500 bytes. The client's algorithm list, sent after
+        // its banner, crosses that limit.
         FaultScenario("reset in the key exchange", lost, noHandshake) { try await inHandshake(.reset, after: 1_500) },
         FaultScenario("stalled in the key exchange", "key exchange took longer") {
             try await inHandshake(.stall, after: 1_500)
@@ -116,7 +117,8 @@ struct FaultScenario: Sendable, CustomTestStringConvertible {
         }
     }
 
-    /// A connection without keys takes as many bytes as one with them up to the question whether a key is welcome.
+    /// Injects a fault during the login. A first connection without keys measures how many bytes pass before a key is
+    /// offered.
     private static func inLogin(_ fault: StallingProxy.ConnectionFault, limit: Duration) async throws {
         try await proxied { server, proxy, endpoint in
             _ = try? await server.connect(to: endpoint, with: [])
@@ -155,7 +157,7 @@ struct FaultScenario: Sendable, CustomTestStringConvertible {
         }
     }
 
-    /// Ends with the error of the next connection, or else with that of the command that ran.
+    /// Restarts the server. Throws the error of the next connection, or else the error of the running command.
     private static func restarted(newHostKey: Bool) async throws {
         try await TestSSHServer.connected { server, connection in
             let (known, running) = (try server.trust(), await connection.startLongCommand())
@@ -166,7 +168,7 @@ struct FaultScenario: Sendable, CustomTestStringConvertible {
         }
     }
 
-    /// A server whose queue of connections is full: its machine answers nobody else.
+    /// Connects to a server whose accept queue is full, so the TCP connection gets no answer.
     private static func unanswered() async throws {
         let port = FreePort.take()
         let listener = openSocket(port, bind)
@@ -176,7 +178,7 @@ struct FaultScenario: Sendable, CustomTestStringConvertible {
         try await SSHEndpoint(host: "127.0.0.1", port: port, user: "x").dial(SSHTimeouts(connect: soon))
     }
 
-    /// Somebody who never logs in takes the only place, so that every other login is dropped before its banner.
+    /// An idle client holds the only `MaxStartups` slot, so the server drops every other connection before its banner.
     private static func droppedLogins() async throws {
         try await TestSSHServer.run(["MaxStartups 1:100:1"]) { server in
             let idler = openSocket(server.port, connect)
@@ -202,16 +204,16 @@ struct FaultScenario: Sendable, CustomTestStringConvertible {
         let error = try await #require(throws: (any Error).self) { try await fault.happen() }
         let message = "\(error)"
         #expect(fault.messages.contains { message.contains($0) }, "\(message)")
-        // The limits set here are two seconds at most; those of whoever sets none begin at ten.
+        // The timeouts in these scenarios are two seconds at most. The default timeouts are ten seconds or more.
         #expect(ContinuousClock.now - start < .seconds(10))
         if error is CancellationError { return }
         #expect(error is SSHError && message.contains(";") && !message.contains("\n") && message.utf8.count < 400)
     }
 
     @Test(.thorough) func `after every fault, no session and no descriptor is left`() async {
-        // In a process of its own, as other tests open connections of theirs.
+        // Runs in a separate process, because other tests open their own connections.
         await #expect(processExitsWith: .success) {
-            // What the first connection sets up for good does not count.
+            // The first connection sets up permanent resources, which are not leaks.
             try await TestSSHServer.connected { _ = try await $1.execute("true") }
             for fault in FaultScenario.all {
                 let before = try SSHFaultTests.open()
@@ -227,11 +229,12 @@ struct FaultScenario: Sendable, CustomTestStringConvertible {
         }
     }
 
-    /// The sessions of libssh2 in this process, and its sockets, files and pipes.
+    /// The libssh2 sessions, sockets, files and pipes that are open in this process.
     static func open() throws -> Set<String> {
         let descriptors = try FileManager.default.contentsOfDirectory(atPath: "/proc/self/fd")
         let targets = descriptors.compactMap { name -> String? in
-            // The one that lists the folder is gone by now. Timers are the concurrency runtime's, which keeps them.
+            // Skips the descriptor that listed the folder, which is closed by now. Also skips timers, which the
+            // concurrency runtime keeps open.
             guard let target = try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/fd/\(name)"),
                 !target.hasPrefix("/proc/"), target != "anon_inode:[timerfd]"
             else { return nil }

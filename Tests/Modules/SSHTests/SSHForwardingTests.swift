@@ -1,4 +1,4 @@
-// Jump hosts and forwarded ports.
+// Tests jump hosts and forwarded ports.
 import Foundation
 import NIOCore
 import NIOPosix
@@ -82,7 +82,7 @@ import Testing
         }
     }
 
-    /// - Parameter pause: keeps the answer waiting.
+    /// - Parameter pause: Runs before the reply is read.
     private func exchange(
         _ sent: Data,
         _ forwarding: SSHPortForwarding,
@@ -143,7 +143,7 @@ import Testing
             let closed = FreePort.take()
             let (failures, failure) = AsyncStream.makeStream(of: String.self)
             let forwarding = try await connection.forward(to: "127.0.0.1", port: closed) { failure.yield("\($0)") }
-            // What was sent is lost with the connection, which the sender may be told by a reset.
+            // The sent data is lost with the connection, so the sender may get a reset.
             let received = try? await exchange(.sample(1), forwarding)
             #expect(received?.isEmpty != false)
             let reported = await failures.first { _ in true }

@@ -1,4 +1,4 @@
-// Files to a server.
+// Tests file uploads to a server.
 import Foundation
 import LibCrypto
 import Synchronization
@@ -78,7 +78,7 @@ import Testing
                 let before = seen.withLock { $0.count }
                 try await wait { seen.withLock { $0.count } > before }
             }
-            // The server tells once a second, so the whole takes longer than this.
+            // The server reports progress once a second, so the whole upload takes longer than this limit.
             options.stallTimeout = .milliseconds(2_900)
             options.onProgress = { step in seen.withLock { $0.append(step.done) } }
             _ = try await connection.upload(server.file(.sample(400_000)), to: server.path("remote"), options: options)

@@ -1,4 +1,4 @@
-// Keys, pauses, output limits and error texts.
+// Tests private keys, retry pauses, output limits and error messages.
 import Foundation
 import Testing
 

@@ -1,18 +1,18 @@
-// Small servers whose every move a test decides.
+// Small test servers whose behavior the test defines.
 import NIOCore
 import NIOPosix
 import SSH
 import Synchronization
 
-/// Listens on a free port of the loopback, or on a Unix socket.
+/// A test server that listens on a free loopback port, or on a Unix socket.
 struct ScriptedServer: Sendable {
     typealias ChannelAction = @Sendable (any Channel) -> Void
 
-    /// What it does when somebody connects, sends bytes, and has no more to send.
+    /// The server's actions when a client connects, sends bytes, or closes its output.
     struct Script: Sendable {
         var onConnect: ChannelAction = { _ in }
         var onBytes: @Sendable (any Channel, ByteBuffer) -> Void = { _, _ in }
-        /// What is still to be written comes first.
+        /// By default, flushes pending writes and then closes.
         var onEnd: ChannelAction = { $0.sendAndClose("") }
 
         static let silent = Script()
@@ -21,7 +21,7 @@ struct ScriptedServer: Sendable {
 
         static func sends(_ text: String) -> Script { Script(onConnect: { $0.sendAndClose(text) }) }
 
-        /// Says it again and again, as fast as it is taken.
+        /// Sends the text endlessly, as fast as the client reads it.
         static func repeats(_ text: String) -> Script {
             Script(onConnect: { $0.sendForever(ByteBuffer(string: text)) })
         }
@@ -77,26 +77,26 @@ extension Channel {
     }
 
     fileprivate func sendForever(_ bytes: ByteBuffer) {
-        // Not at once: a write that is done at once would lead to the next one for ever.
+        // Schedules the next write on the event loop. A write that completes at once would otherwise recurse forever.
         writeAndFlush(bytes).whenSuccess { self.eventLoop.execute { self.sendForever(bytes) } }
     }
 }
 
-/// Passes the bytes of one connection after another on to a port, until told to swallow them or to reset.
+/// A TCP proxy for one connection at a time. A test can make it drop all bytes or reset the connection.
 final class StallingProxy: Sendable {
     enum ConnectionFault {
         case stall
-        /// As a host does that lost its power and is back.
+        /// Resets the connection, as a host does after a power loss.
         case reset
     }
 
     private let state = Mutex<(passed: Int, plan: (mishap: ConnectionFault, at: Int)?)>((0, nil))
     private let ends = Mutex<(client: any Channel, server: EventLoopFuture<any Channel>)?>(nil)
 
-    /// How many bytes have passed, both ways together.
+    /// The number of bytes that have passed, in both directions together.
     var passed: Int { state.withLock { $0.passed } }
 
-    /// - Parameter body: is given the proxy's own port.
+    /// - Parameter body: Receives the proxy and its port.
     static func run(to port: Int, _ body: (StallingProxy, Int) async throws -> Void) async throws {
         let proxy = StallingProxy()
         let script = ScriptedServer.Script(
@@ -106,7 +106,7 @@ final class StallingProxy: Sendable {
         try await ScriptedServer.run(script) { try await body(proxy, $0.port) }
     }
 
-    /// - Parameter bytes: so many pass before.
+    /// - Parameter bytes: The number of bytes that still pass before the fault.
     func inject(_ mishap: ConnectionFault, after bytes: Int = 0) {
         state.withLock { $0.plan = (mishap, $0.passed + bytes) }
         if mishap == .reset, bytes == 0 { reset() }

@@ -15,7 +15,7 @@ func expectFailure<Value>(
     for part in parts { #expect(message.contains(part), sourceLocation: sourceLocation) }
 }
 
-/// The results in the order of their numbers.
+/// Runs `body` concurrently `count` times. Returns the results in index order.
 @discardableResult
 func atOnce<Value: Sendable>(
     _ count: Int,
@@ -28,7 +28,7 @@ func atOnce<Value: Sendable>(
     return values
 }
 
-/// Gives up after five seconds.
+/// Polls until the condition is true. Gives up after five seconds.
 func wait(until isSo: () throws -> Bool) async throws {
     for _ in 0..<1_000 {
         if try isSo() { return }
@@ -53,7 +53,7 @@ func testData(_ name: String) -> String {
 }
 
 extension Data {
-    /// Blocks of random bytes that differ in a number at their beginning, so that no two parts of a file are alike.
+    /// Random test data. Each block starts with a different number, so no two blocks of a file are equal.
     static func sample(_ count: Int, seed: Int = 1) -> Data {
         var generator = SplitMix(seed: UInt64(seed))
         var block = (0..<1_024).map { _ in generator.next() }
@@ -72,7 +72,7 @@ extension Result where Failure == any Error {
     }
 }
 
-/// A clock whose sleeps take no time and are written down.
+/// A clock that records sleeps and returns from them at once.
 final class RecordingClock: Clock {
     typealias Duration = Swift.Duration
 
@@ -101,7 +101,7 @@ final class RecordingClock: Clock {
 }
 
 extension SSHTransferOptions {
-    /// Something happens after each 100,000 bytes that were sent.
+    /// Options that call `onPause` after each 100,000 bytes sent.
     static func pausing(_ onPause: @escaping @Sendable () async throws -> Void) -> SSHTransferOptions {
         SSHTransferOptions(bytesPerSecond: 100_000, clock: RecordingClock(onPause: onPause))
     }

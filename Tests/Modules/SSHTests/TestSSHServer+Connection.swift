@@ -1,4 +1,4 @@
-// What these tests ask of a real sshd.
+// Helpers for connecting to a real sshd in these tests.
 import Foundation
 import NIOPosix
 import SSH
@@ -7,12 +7,12 @@ import TestSupport
 import Testing
 
 extension TestSSHServer {
-    /// By the ports of their servers.
+    /// The open connections, keyed by the port of their server.
     private static let connections = Mutex<[Int: [SSHConnection]]>([:])
 
-    /// Runs `body` beside a server; afterwards the connections to it are closed, and it ends.
+    /// Starts a server and runs `body`. Then closes all connections and stops the server.
     ///
-    /// - Parameter settings: lines of sshd_config, before the usual ones (the first value counts).
+    /// - Parameter settings: Lines of sshd_config. They come before the default lines, so they win.
     static func run(
         _ settings: [String] = [],
         hostKeys: [String] = ["ed25519"],
@@ -46,12 +46,12 @@ extension TestSSHServer {
 
     func endpoint(port: Int) -> SSHEndpoint { SSHEndpoint(host: "127.0.0.1", port: port, user: NSUserName()) }
 
-    /// Trusts one of its keys, by whatever way it is reached.
+    /// A policy that trusts the server's key of this type, under any host name.
     func trust(_ type: String = "ed25519") throws -> HostKeyPolicy {
         .strict(KnownHosts(text: "* \(try publicKey("host_\(type)"))"))
     }
 
-    /// Everything that is not given is as it should be.
+    /// Connects to the server. Omitted arguments have values with which the login succeeds.
     @discardableResult
     func connect(
         to other: SSHEndpoint? = nil,
@@ -80,14 +80,14 @@ extension TestSSHServer {
         .authenticationRefused(endpoint, tried: tried, offered: ["publickey"], rsaSignatureTooOld: false)
     }
 
-    /// - Returns: its path.
+    /// - Returns: The path of the file.
     @discardableResult
     func write(_ text: String, to name: String) throws -> String {
         try Data(text.utf8).write(to: folder.appending(path: name))
         return path(name)
     }
 
-    /// A file to upload.
+    /// Writes a local file and opens it for an upload.
     func file(_ content: Data, _ name: String = "local") async throws -> SSHLocalFile {
         try content.write(to: folder.appending(path: name))
         return try await SSHLocalFile.open(path(name))
@@ -97,7 +97,7 @@ extension TestSSHServer {
 
     func files(in name: String) throws -> [String] { try FileManager.default.contentsOfDirectory(atPath: path(name)) }
 
-    /// Runs `body` while its folder `disk` is a file system of its own. Only root may mount.
+    /// Runs `body` with a tmpfs mounted on the folder `disk`. Requires root.
     func withDisk(_ options: String, _ body: () async throws -> Void) async throws {
         try await runProgram("mount", "--mkdir", "-t", "tmpfs", "-o", options, "tmpfs", path("disk"))
         let outcome = await Result { try await body() }
@@ -113,7 +113,7 @@ extension SSHConnection {
         #expect(try await output(of: "echo on") == "on\n", sourceLocation: sourceLocation)
     }
 
-    /// Returns once a command runs that goes on for a minute.
+    /// Starts a command that runs for a minute, and returns once it is running.
     func startLongCommand(timeout: Duration? = nil) async -> Task<SSHCommandResult, any Error> {
         let (started, starts) = AsyncStream.makeStream(of: Void.self)
         let running = Task {
@@ -126,7 +126,7 @@ extension SSHConnection {
 }
 
 extension SSHEndpoint {
-    /// Connects without keys, and trusts nobody.
+    /// Connects without credentials and without any trusted host key.
     func dial(_ timeouts: SSHTimeouts = .init(), retry: SSHRetryPolicy = .init(maxAttempts: 1)) async throws {
         try await SSHConnection.connect(
             to: self,

@@ -4,7 +4,7 @@ import Testing
 
 @testable import Storage
 
-/// Journals on a small file system of their own that others fill up. Mounting needs root.
+/// Tests journals on a small separate file system that other files fill up. Mounting needs root.
 @Suite(.enabled(if: geteuid() == 0)) struct DiskReserveTests {
     private let site = TemporaryStateFolder()
 
@@ -36,9 +36,9 @@ import Testing
         }
     }
 
-    /// A run begins, and then somebody else's file takes all the room there is.
+    /// Starts a run, then fills the disk with an unrelated file.
     private func withFullDisk(closesBefore: Bool = false, _ body: (SQLiteJournal) async throws -> Void) async throws {
-        // A container's root may lack the right to mount: then there is nothing to test.
+        // Root in a container may not be allowed to mount. In that case, the test is skipped.
         guard try run("/bin/mount", ["-t", "tmpfs", "-o", "size=4m", "tmpfs", site.folder]) else { return }
         defer { #expect((try? run("/bin/umount", ["-l", site.folder])) == true) }
         let journal = try await site.begun()

@@ -2,7 +2,7 @@ import FoundationEssentials
 import Rollout
 import Testing
 
-/// The text that stands in state files already: what this release writes, every later one must read.
+/// Pins the JSON in existing state files. Every later release must be able to read what this release writes.
 struct JournalCompatibilityTests {
     @Test(arguments: zip(JournalExamples.events, events))
     func `an event keeps its JSON format`(event: RunEvent, text: String) throws { try expect(event, isStoredAs: text) }

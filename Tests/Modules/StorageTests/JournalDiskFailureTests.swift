@@ -5,11 +5,11 @@ import Testing
 
 @testable import Storage
 
-/// What disks and files do to a journal; all with real SQLite files.
+/// Tests disk failures and file corruption, with real SQLite files.
 struct JournalDiskFailureTests {
     private let site = TemporaryStateFolder()
 
-    /// Leaves a closed journal with every event.
+    /// Writes a journal with every kind of event, and closes it.
     private func fill() async throws { try await site.begun(JournalExamples.events).close() }
 
     @Test func `a full disk gives a one-line error, and all acknowledged events are kept`() async throws {
@@ -62,7 +62,7 @@ struct JournalDiskFailureTests {
         await #expect(throws: error) { try await journal.events() }
     }
 
-    /// One bit each of some hundred bytes all over the file, one at a time: refused in one line, or read as it was written.
+    /// Flips single bits at about 150 offsets. Each file must be rejected with a one-line error, or be read correctly.
     @Test func `a flipped bit is noticed, or does no harm`() async throws {
         try await fill()
         let intact = try Data(contentsOf: URL(filePath: site.file))

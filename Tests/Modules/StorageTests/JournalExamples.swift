@@ -1,7 +1,7 @@
 import ClusterModel
 import Rollout
 
-/// One of each, with text that tries the encoding.
+/// One example of each kind of record, with text that is hard to encode.
 enum JournalExamples {
     static let run: RunRecord = run("r-1")
 

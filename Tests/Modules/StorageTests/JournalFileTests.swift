@@ -101,12 +101,12 @@ struct JournalFileTests {
             let (mode, synchronous) = try await journal.database.writeWithoutTransaction { db in
                 (try String.fetchOne(db, sql: "PRAGMA journal_mode"), try Int.fetchOne(db, sql: "PRAGMA synchronous"))
             }
-            // 2 is FULL.
+            // The value 2 means `FULL`.
             #expect(mode == "wal" && synchronous == 2, "after samples for \(run ?? "nobody")")
         }
     }
 
-    /// POSIX drops all locks of a process on a file as soon as it closes any descriptor of it.
+    /// POSIX releases all locks of a process on a file when the process closes any descriptor of that file.
     @Test func `opening a database a second time keeps the lock of the existing writer`() async throws {
         func isLocked() throws -> Bool {
             try String(contentsOfFile: "/proc/locks", encoding: .utf8).contains(

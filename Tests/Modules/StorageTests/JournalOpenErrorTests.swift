@@ -6,7 +6,7 @@ import Testing
 struct JournalOpenErrorTests {
     private let site = TemporaryStateFolder()
 
-    /// Neither a reader nor a writer gets in.
+    /// Expects that opening the file fails with this error, both for reading and for writing.
     private func expectOpenError(_ error: HistoryError, sourceLocation: SourceLocation = #_sourceLocation) {
         #expect(throws: error, sourceLocation: sourceLocation) { try site.read() }
         #expect(throws: error, sourceLocation: sourceLocation) { try site.open() }

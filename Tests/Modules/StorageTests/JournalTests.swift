@@ -7,10 +7,10 @@ struct JournalTests {
     private let site = TemporaryStateFolder()
 
     @Test func `every kind of event is read back unchanged, in the order of writing`() async throws {
-        // There are 35 cases: stepFinished stands there twice.
+        // Count the distinct cases: `stepFinished` and `takenUp` have two examples each.
         #expect(Set(JournalExamples.events.map { event in "\(event)".prefix { $0 != "(" } }).count == 36)
         let journal = try await site.begun()
-        // Falling times: the order is that of writing, not of the clock.
+        // The timestamps decrease, to show that entries are ordered by writing and not by time.
         let entries = JournalExamples.events.enumerated().map { RecordedEvent(at: at(Int64(100 - $0)), event: $1) }
         for entry in entries { try await journal.record(entry.event, run: "r-1", at: entry.at) }
         #expect(try await journal.events(of: "r-1") == entries)
@@ -44,7 +44,7 @@ struct JournalTests {
         #expect(try await journal.samples(of: "r-1") == JournalExamples.samples)
     }
 
-    /// The clock may have been ahead at the run before.
+    /// A negative start simulates a clock that was ahead during the previous run.
     @Test(arguments: [60, -10_800])
     func `the run that began last is the first of the list, and has its own entries`(start: Int64) async throws {
         let (journal, later) = (try await site.begun(), JournalExamples.run("r-0", at: start))

@@ -134,7 +134,7 @@ struct ObservationDatabaseTests {
 
     private static func head(_ version: Int) -> String { #"{"type":"evenkeel-history","version":\#(version)}"# }
 
-    /// What one machine wrote of a workload: its spans, then its rows.
+    /// Returns the exported history of one workload from one machine: the spans, then the observations.
     private static func lines(_ spans: [(Int64, Int64)], _ rows: [(Int64, Int)]) -> [String] {
         var lines = [head(4)]
         lines += spans.map { #"{"type":"span","at":\#(at($0.0).milliseconds),"ended":\#(at($0.1).milliseconds)}"# }
@@ -143,7 +143,7 @@ struct ObservationDatabaseTests {
         return lines + [#"{"type":"end"}"#]
     }
 
-    /// When the workload was down, as a machine knows it that has taken these histories in.
+    /// Imports these histories on a new machine, and returns the periods in which the workload was down.
     private func down(after histories: [String]...) async throws -> [Interval]? {
         let site = TemporaryStateFolder()
         for lines in histories { try await site.importHistory(lines) }
@@ -151,9 +151,9 @@ struct ObservationDatabaseTests {
     }
 
     private static let pairs: [([String], [String], [Interval])] = [
-        // One saw it go down while the other one was off, and found it up again.
+        // The first machine saw the outage while the second was off. The second later found the workload healthy.
         (lines([(0, 100)], [(0, 3), (90, 0)]), lines([(0, 80), (120, 900)], [(0, 3)]), [between(90, 100)]),
-        // One finds it down again, which the other one had seen up in between.
+        // One machine finds the workload down again, after the other saw it healthy in between.
         (
             lines([(0, 100)], [(0, 3), (50, 0), (60, 3)]), lines([(0, 55), (200, 300)], [(0, 3), (50, 0)]),
             [between(50, 60), between(200, 300)]
@@ -162,7 +162,7 @@ struct ObservationDatabaseTests {
             lines([(100, 110), (300, 310)], [(100, 3)]), lines([(0, 10), (200, 210)], [(0, 0)]),
             [between(0, 10), between(200, 210)]
         ),
-        // Both saw the same outage, one of them a second later, and pod by pod.
+        // Both machines saw the same outage. The second saw it one second later, and pod by pod.
         (
             lines([(0, 100)], [(0, 3), (50, 0), (60, 3)]), lines([(1, 100)], [(1, 3), (51, 1), (52, 0), (61, 3)]),
             [between(50, 60)]

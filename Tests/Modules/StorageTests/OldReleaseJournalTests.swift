@@ -12,7 +12,7 @@ struct OldReleaseJournalTests {
         ["finished", "killed-once-more", "paused"].map { "\(release)/\($0)" }
     }
 
-    /// A folder takes the place of the file that SQLite needs beside a log, as if nobody might write there.
+    /// For an archive, a folder blocks SQLite's `-shm` file. This simulates a read-only location.
     @Test(arguments: folders, [true, false])
     func `the journal of an earlier release is read without being changed`(name: String, isArchive: Bool) async throws {
         let file = try copy(name)

@@ -99,7 +99,7 @@ struct ProbeStorageTests {
         #expect(try await file.probes(in: Self.window).isEmpty)
         #expect(try await file.labels().isEmpty)
         try file.close()
-        // Written again, it is brought up to date.
+        // Opening the file for writing migrates it.
         #expect(try await filled().probes(in: Self.window).count == 1)
     }
 }

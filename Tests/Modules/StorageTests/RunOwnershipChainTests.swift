@@ -4,13 +4,13 @@ import Storage
 import TestSupport
 import Testing
 
-/// Runs that several machines had one after another, and whose histories travel.
+/// Tests runs that several machines own one after another, and the exchange of their histories.
 struct RunOwnershipChainTests {
     private let first = TemporaryStateFolder()
     private let second = TemporaryStateFolder()
     private let third = TemporaryStateFolder()
 
-    /// It learns from the cluster how the run ended, and that story has no measurements.
+    /// The first machine learns the end of the run from the cluster. That history has no health samples.
     @Test func `the first machine keeps its health samples when another machine finishes the run`() async throws {
         try await first.work([1])
         let (journal, story) = (try first.open(), [entry(1), entry(2)])
@@ -22,13 +22,13 @@ struct RunOwnershipChainTests {
 
     @Test func `an imported history completes a run that was taken over, and damages no history`() async throws {
         try await first.work([1, 2, 3, 4, 5])
-        // The fifth entry never came to the cluster, and the story there is shorter than what was.
+        // Entry 5 never reached the cluster, and the cluster keeps only a shortened history.
         try await second.takeOver(from: first, story: [4])
         try await second.work([6, 7])
         #expect(try await second.story() == [4, 6, 7])
         for (site, other) in [(second, first), (first, second), (third, second)] { try await site.take(from: other) }
         for site in [first, second, third] { #expect(try await site.story() == [1, 2, 3, 4, 6, 7]) }
-        // The machine that goes on does so from what it had, and not from what others tell.
+        // The new holder continues from its own events, not from imported ones.
         #expect(try await second.open().events(of: "r-1") == [4, 6, 7].map(entry))
     }
 
@@ -53,7 +53,7 @@ struct RunOwnershipChainTests {
         #expect(try await [own.lastRun(), empty.lastRun()] == [JournalExamples.run, nil])
         #expect(try await [own.runs(), empty.runs()] == [[JournalExamples.run, newer], [newer]])
         #expect(try await empty.ownershipID(of: "r-2") == nil)
-        // Once it was taken over, it is this machine's.
+        // After the takeover, the run belongs to this machine.
         try await own.takeOver(newer, events: [entry(1)], from: nil, until: at(1))
         #expect(try await own.lastRun() == newer)
     }
@@ -71,7 +71,7 @@ struct RunOwnershipChainTests {
         for site in [first, second] { #expect(try await site.open().missingRuns() == 1) }
     }
 
-    /// What three machines and an empty folder know of a run that goes from hand to hand, while files travel in any order.
+    /// A run moves between three machines, and histories are imported in random order. A fourth folder only imports.
     @Test(arguments: 0..<UInt64(TestThoroughness.cases(3, of: 60)))
     func `histories that are imported in any order give the same result`(seed: UInt64) async throws {
         var random = SplitMix(seed: seed)
@@ -88,7 +88,7 @@ struct RunOwnershipChainTests {
             switch random.below(3) {
             case 0: try await work()
             case 1:
-                // The last entries of a machine that dies may never have come to the cluster.
+                // The last entries of a crashed machine may never reach the cluster.
                 expected = Array(expected.prefix(max(1, expected.count - random.below(2))))
                 let last = sites[holder]
                 holder = (holder + 1 + random.below(2)) % 3
@@ -108,9 +108,9 @@ private func entry(_ number: Int) -> RecordedEvent {
     RecordedEvent(at: at(Int64(number)), event: .held(reason: "\(number)"))
 }
 
-/// Entries are known by their numbers.
+/// Helpers in which a number identifies each entry.
 extension TemporaryStateFolder {
-    /// Goes on with the run, or begins it.
+    /// Records these entries. Starts the run first if needed.
     fileprivate func work(_ numbers: [Int]) async throws {
         let journal = try open()
         if try await journal.lastRun() == nil { try await journal.begin(JournalExamples.run) }
@@ -118,13 +118,13 @@ extension TemporaryStateFolder {
         try journal.close()
     }
 
-    /// - Parameter story: what the cluster tells of the run.
+    /// - Parameter story: the entries of the run that are stored in the cluster.
     fileprivate func takeOver(from other: TemporaryStateFolder, story: [Int]) async throws {
         let (term, end) = (try await other.open().ownershipID(of: "r-1"), entry(story[story.count - 1]).at)
         try await open().takeOver(JournalExamples.run, events: story.map(entry), from: term, until: end)
     }
 
-    /// Imports the other one's history, if it has any.
+    /// Imports the history of the other machine, if it has one.
     fileprivate func take(from other: TemporaryStateFolder) async throws {
         guard FileManager.default.fileExists(atPath: other.file) else { return }
         try await importHistory(export(other.open(), nil).0)

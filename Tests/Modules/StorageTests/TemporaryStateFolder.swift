@@ -5,7 +5,7 @@ import Rollout
 import Storage
 import Synchronization
 
-/// A machine's state folder, which is gone with its owner. A suite that has one gives each test a new one.
+/// A machine's state folder, which is deleted with this object. As a property of a suite, it is new for each test.
 final class TemporaryStateFolder: Sendable {
     let folder = FileManager.default.temporaryDirectory.appending(path: "evenkeel-\(UUID().uuidString)").path
 
@@ -19,7 +19,7 @@ final class TemporaryStateFolder: Sendable {
     func read() throws -> SQLiteJournal { try .openForReading(path: file) }
     func observations() throws -> ObservationDatabase { try .open(path: observationsFile) }
 
-    /// The journal, in which the run of the examples has begun and has had these events.
+    /// Returns the journal after starting the example run and recording these events.
     func begun(_ events: [RunEvent] = []) async throws -> SQLiteJournal {
         let journal = try open()
         try await journal.begin(JournalExamples.run)
@@ -27,14 +27,14 @@ final class TemporaryStateFolder: Sendable {
         return journal
     }
 
-    /// Changes a file as another program would.
+    /// Runs SQL directly on a file, as another program would.
     func execute(_ sql: String, in path: String? = nil) throws {
         let queue = try DatabaseQueue(path: path ?? file)
         try queue.write { try $0.execute(sql: sql) }
         try queue.close()
     }
 
-    /// Changes the bytes of the journal, whose log is lost.
+    /// Changes the bytes of the journal, and deletes its write-ahead log.
     func damage(_ change: (inout Data) throws -> Void) throws {
         var bytes = FileManager.default.contents(atPath: file) ?? Data()
         try change(&bytes)
@@ -57,7 +57,7 @@ func export(_ journal: SQLiteJournal?, _ seen: ObservationDatabase?) async throw
     return (lines.withLock { $0 }, counts)
 }
 
-/// For the run of the examples.
+/// Shortcuts for the example run.
 extension SQLiteJournal {
     func record(_ event: RunEvent, second: Int64 = 0) async throws {
         try await record(event, run: "r-1", at: at(second))

@@ -3,9 +3,9 @@ package import ECS
 import Foundation
 import Synchronization
 
-/// A small ECS that takes requests as the real one does, and moves tasks by its rules: a second passes at a time.
+/// A fake ECS API and scheduler that advances in steps of one second.
 ///
-/// Its rules for services are those of the developer guide: at least ⌈desired × minimum %⌉ tasks stay healthy, and at most
+/// Services follow the rules of the ECS developer guide: at least ⌈desired × minimum %⌉ tasks stay healthy, and at most
 /// ⌊desired × maximum %⌋ run.
 package final class FakeECS: AWSTransport {
     struct FakeInstance {
@@ -15,9 +15,9 @@ package final class FakeECS: AWSTransport {
         var attributes: [String: String] = [:]
         var zone = "a"
         var provider: String?
-        /// How many tasks with a network interface of their own it takes; it tells nobody.
+        /// The maximum number of tasks with their own network interface. The API does not report this limit.
         var interfaces = Int.max
-        /// Tells registrations of one machine apart.
+        /// An ARN suffix that distinguishes several registrations of one machine.
         var registration = ""
 
         var arn: String { "arn:aws:ecs:x:1:container-instance/shop/\(name)\(registration)" }
@@ -32,26 +32,26 @@ package final class FakeECS: AWSTransport {
         var port: Int?
         var isDaemon = false
         var isDeploying = false
-        /// Its last deployment has failed.
+        /// True if the last deployment of the service has failed.
         var hasFailed = false
         var providers: [String] = []
         var launchType: String?
-        /// Each task has a network interface of its own.
+        /// True if each task has its own network interface (`awsvpc` mode).
         var usesInterfaces = false
         /// Attributes that a host must have.
         var needs: [String] = []
-        /// The fewest healthy tasks that there ever were.
+        /// The lowest number of healthy tasks so far.
         var minHealthySeen = Int.max
     }
 
     struct Task {
         var id: Int
-        /// Nil for one that was started by itself.
+        /// The service of the task. Nil for a standalone task.
         var service: String?
         var host: String
         var status = "PENDING"
         var isStopping = false
-        /// When it starts, or has stopped.
+        /// The time at which the task finishes starting or stopping.
         var due: Instant
 
         var arn: String { "arn:aws:ecs:x:1:task/shop/\(String(format: "%08d", id))" }
@@ -66,14 +66,14 @@ package final class FakeECS: AWSTransport {
         var tags: [String: String] = [:]
         var count = 0
         var requests = 0
-        /// Each so many requests one is refused with a word on too many of them; 0 for none.
+        /// Every Nth request fails with a `ThrottlingException`. 0 disables throttling.
         var throttles = 0
-        /// The answer to every request, in place of the true one.
+        /// If set, every request fails with this error.
         var refusal: (status: Int, type: String)?
     }
 
     static let cores = 4
-    /// Seconds that a task takes to start and to stop.
+    /// The time that a task takes to start or to stop.
     static let delay: Duration = .seconds(8)
 
     let state: Mutex<ClusterState>
@@ -86,9 +86,9 @@ package final class FakeECS: AWSTransport {
         }
     }
 
-    /// Lets time pass.
+    /// Advances the time to `instant`.
     ///
-    /// - Returns: when something changes next.
+    /// - Returns: the time of the next change, or nil if nothing is in progress.
     func pass(to instant: Instant) -> Instant? {
         state.withLock { world in
             while world.now + .seconds(1) <= instant { world.tick() }
@@ -237,13 +237,13 @@ extension FakeECS.ClusterState {
         case "DescribeTasks": return ["tasks": tasks.filter { names("tasks").contains($0.arn) }.map(describe)]
         case "ListServices": return page("serviceArns", services.map(\.name), request)
         case "DescribeServices":
-            // More than ten at once are refused.
+            // ECS rejects a request for more than ten services.
             if names("services").count > 10 { return nil }
             return ["services": services.filter { names("services").contains($0.name) }.map(describe)]
         case "DescribeTaskDefinition": return definition(request["taskDefinition"] as? String ?? "")
         case "DescribeCapacityProviders":
             let scaling = ["managedScaling": ["status": "ENABLED"]]
-            // Those of Managed Instances are known to their cluster only.
+            // Capacity providers of Managed Instances are returned only if the request names the cluster.
             let known = names("capacityProviders").filter { !$0.hasPrefix("managed") || request["cluster"] != nil }
             let providers = known.map { name -> [String: Any] in
                 let kind = name.hasPrefix("managed") ? "managedInstancesProvider" : "autoScalingGroupProvider"
@@ -258,7 +258,7 @@ extension FakeECS.ClusterState {
         host == nil || hosts.first { $0.name == task.host }?.arn == host
     }
 
-    /// Two at a time, so that every list has pages.
+    /// Returns pages of two items, so that tests exercise pagination.
     private func page(_ key: String, _ all: [String], _ request: [String: Any]) -> [String: Any] {
         let start = (request["nextToken"] as? String).flatMap { Int($0) } ?? 0
         var answer: [String: Any] = [key: Array(all.dropFirst(start).prefix(2))]

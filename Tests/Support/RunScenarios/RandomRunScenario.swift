@@ -1,41 +1,41 @@
 import TestSupport
 
-/// A random campaign, the same for the practice cluster and for a real one: what runs, and what goes wrong meanwhile. All of
-/// it follows from one seed.
+/// A random test scenario: the workloads, and the faults that occur during the run. The seed determines everything, so
+/// the scenario is the same on a fake and a real cluster.
 package struct RandomRunScenario: Sendable {
     package struct ScenarioWorkload: Sendable, Hashable {
         package let name: String
         package let replicas: Int
-        /// A StatefulSet; else a Deployment.
+        /// True for a StatefulSet, false for a Deployment.
         package let isOrdered: Bool
         package let rule: PDBRule
     }
 
-    /// A budget's.
+    /// The rule of a PDB.
     package enum PDBRule: Sendable, Hashable {
-        /// As `2` or `25%`.
+        /// The value is a count or a percentage, such as `2` or `25%`.
         case maxUnavailable(String)
         case minAvailable(Int)
     }
 
     package enum InjectedFault: Sendable, Hashable {
-        /// The machine of the node with this number, from 1, goes away and comes back.
+        /// The machine of this node goes down and comes back. Nodes are numbered from 1.
         case nodeLoss(node: Int)
-        /// The first app asks for so many pods.
+        /// The first app is scaled to this number of replicas.
         case scale(Int)
-        /// The first app's budget becomes `maxUnavailable: 1`.
+        /// The PDB of the first app changes to `maxUnavailable: 1`.
         case tightenBudget
-        /// The controllers stand still for four seconds.
+        /// The controllers pause for four seconds.
         case controllersStop
-        /// The run loses sight of the cluster.
+        /// The run loses its watch of the cluster.
         case watchLost
-        /// The run sees for three seconds what was.
+        /// The run sees stale data for three seconds.
         case staleWatch
     }
 
     package let seed: UInt64
     package let apps: [ScenarioWorkload]
-    /// Of the nodes to service.
+    /// The number of nodes that need maintenance.
     package let nodeCount: Int
     /// How many nodes may be out at once.
     package let maxOut: Int
@@ -44,7 +44,7 @@ package struct RandomRunScenario: Sendable {
     package init(seed: UInt64) {
         self.seed = seed
         var random = SplitMix(seed: seed)
-        // Small ones: a thousand of them must cost less than half a minute.
+        // Keep the scenarios small: 1,000 of them must run in less than 30 seconds.
         nodeCount = random.below(8) == 0 ? 4 : 3
         maxOut = 1 + random.below(2)
         apps = (0..<(1 + random.below(2))).map { number in
@@ -64,12 +64,13 @@ package struct RandomRunScenario: Sendable {
 
     package mutating func below(_ bound: Int) -> Int { random.below(bound) }
 
-    /// With fewer pods the first app's budget would never allow an eviction, and the run would wait in vain.
+    /// The minimum replicas of the first app. With fewer, its PDB would never allow an eviction, and the run would wait
+    /// forever.
     private var minPods: Int {
         if case .minAvailable(let count) = apps[0].rule { count + 1 } else { 1 }
     }
 
-    /// What goes wrong next.
+    /// Returns the next random fault.
     package mutating func fault() -> InjectedFault {
         switch below(6) {
         case 0: .nodeLoss(node: 1 + below(nodeCount + 1))

@@ -2,7 +2,7 @@ package import BackendAPI
 import ClusterModel
 import Testing
 
-/// What a run relies on in every backend. The tests of each hold it against their own server.
+/// The behavior that a run relies on in every backend. Each backend's tests check it against their own server.
 package enum BackendContract: CaseIterable, Sendable, CustomTestStringConvertible {
     case cordon
     case missingNode
@@ -11,7 +11,7 @@ package enum BackendContract: CaseIterable, Sendable, CustomTestStringConvertibl
     case takeOver
     case following
 
-    /// Two clients of one cluster, which nobody has locked.
+    /// Two clients of one cluster that is not locked.
     package struct ClientPair {
         fileprivate let one: any ClusterBackend
         fileprivate let other: any ClusterBackend
@@ -19,8 +19,8 @@ package enum BackendContract: CaseIterable, Sendable, CustomTestStringConvertibl
         fileprivate let time: AutoAdvancingClock
 
         /// - Parameters:
-        ///   - node: one that is in service.
-        ///   - time: the clock of both clients.
+        ///   - node: A node that is not cordoned.
+        ///   - time: The clock of both clients.
         package init(_ one: any ClusterBackend, _ other: any ClusterBackend, node: String, time: AutoAdvancingClock) {
             (self.one, self.other, self.node, self.time) = (one, other, node, time)
         }
@@ -50,7 +50,7 @@ package enum BackendContract: CaseIterable, Sendable, CustomTestStringConvertibl
 }
 
 extension BackendContract.ClientPair {
-    /// With characters that not every store takes as they are.
+    /// The holder's name has characters that some lease stores must escape.
     private static let holder = "run-1 (kim@desk)"
 
     fileprivate func cordon() async throws {
@@ -94,7 +94,9 @@ extension BackendContract.ClientPair {
         try await other.releaseLease(holder: "run-2")
     }
 
-    /// - Parameter next: who takes the lease after it was broken; empty for nobody.
+    /// Breaks the first client's lock and checks that this client can change nothing.
+    ///
+    /// - Parameter next: The holder that then takes the lease. Empty if there is none.
     fileprivate func lose(to next: String) async throws {
         #expect(try await blockingHolder(of: Self.holder, by: one) == nil)
         #expect(try await other.breakLock(ofHolderNamed: "run-1") == nil)
@@ -103,7 +105,7 @@ extension BackendContract.ClientPair {
         await #expect(throws: ClusterAPIError.fenced(by: next)) { try await one.cordon(node: node, owner: "run-1") }
         #expect(try await other.readNode(node)?.unschedulable == false)
         if !next.isEmpty { try await other.releaseLease(holder: next) }
-        // Though it is free by now.
+        // The old holder is refused even though the lease is free by now.
         for _ in 1...2 { #expect(try await blockingHolder(of: Self.holder, by: one) == next) }
         #expect(try await other.lock() == nil)
     }
@@ -125,13 +127,15 @@ extension BackendContract.ClientPair {
         #expect(known?.node(node)?.cordonOwner == "run-1")
     }
 
-    /// - Returns: who has the lease in place of `holder`; nil where it has got it.
+    /// Tries to acquire the lease.
+    ///
+    /// - Returns: The other holder that has the lease. Nil if `holder` acquired it.
     private func blockingHolder(of holder: String, by backend: any ClusterBackend) async throws -> String? {
         let outcome = try await backend.acquireLease(holder: holder, duration: .seconds(600))
         return if case .heldBy(let other, _) = outcome { other } else { nil }
     }
 
-    /// Longer than any backend relies on its last look at the lease.
+    /// Advances the clock for longer than any backend trusts its last check of the lease.
     private func pass() async throws {
         for _ in 1...6 { try await time.sleep(until: time.now + .seconds(1)) }
     }

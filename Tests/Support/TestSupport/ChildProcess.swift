@@ -1,10 +1,9 @@
-// A program that a test starts.
 package import Foundation
 
-/// A child process whose end can be awaited.
+/// A child process whose exit can be awaited.
 ///
-/// Foundation's `Process` takes it for the end when a child closes the descriptors it inherited, as sshd and ssh-agent
-/// do first thing, and then waits for that child before it tells of the end of any other.
+/// Foundation's `Process` is not used. It assumes an exit when a child closes its inherited descriptors, as sshd and
+/// ssh-agent do at startup. It then waits for that child and reports no other exits.
 package struct ChildProcess: Sendable {
     package struct SpawnError: Error {
         package let executable: String
@@ -18,7 +17,7 @@ package struct ChildProcess: Sendable {
         let variables = environment ?? ProcessInfo.processInfo.environment
         let id = try Self.spawn([executable] + arguments, variables.map { "\($0)=\($1)" })
         let (stream, continuation) = AsyncStream.makeStream(of: Int32.self)
-        // The wait takes a thread of its own; its end is the child's.
+        // `waitpid` blocks, so it runs on its own thread until the child exits.
         Thread.detachNewThread {
             continuation.yield(Self.wait(for: id))
             continuation.finish()
@@ -27,9 +26,9 @@ package struct ChildProcess: Sendable {
         ends = stream
     }
 
-    /// Waits for the end of a program, and not for what it leaves running.
+    /// Runs a program and waits for its exit, but not for its background processes.
     ///
-    /// - Returns: its exit code; below zero for the signal that ended it.
+    /// - Returns: The exit code, or the negated signal number.
     package static func run(_ executable: String, _ arguments: [String], environment: [String: String]) throws -> Int32
     {
         let id = try spawn([executable] + arguments, environment.map { "\($0)=\($1)" })
@@ -48,13 +47,14 @@ package struct ChildProcess: Sendable {
         defer { posix_spawn_file_actions_destroy(&actions) }
         posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0)
         posix_spawn_file_actions_addopen(&actions, 1, "/dev/null", O_WRONLY, 0)
-        // A server's port that a child keeps open is not closed when the server ends.
+        // Closes inherited descriptors. Otherwise the child would keep a test server's port open after that server
+        // ends.
         for descriptor in CInt(3)..<1024 { posix_spawn_file_actions_addclose(&actions, descriptor) }
         let arguments = command.map { strdup($0) }
         let environment = variables.map { strdup($0) }
         defer { for pointer in arguments + environment { free(pointer) } }
         var id: pid_t = 0
-        // The threads of the concurrency runtime block signals, and a child would inherit that.
+        // Clears the signal mask. The threads of the concurrency runtime block signals, and a child would inherit that.
         var attributes = posix_spawnattr_t()
         posix_spawnattr_init(&attributes)
         defer { posix_spawnattr_destroy(&attributes) }
@@ -67,10 +67,10 @@ package struct ChildProcess: Sendable {
         return id
     }
 
-    /// The processes whose parent this is.
+    /// The IDs of the direct child processes of `parent`.
     package static func children(of parent: pid_t) throws -> [pid_t] {
         try FileManager.default.contentsOfDirectory(atPath: "/proc").compactMap { pid_t($0) }.filter { id in
-            // `PID (NAME) STATE PARENT …`, where the name may hold anything.
+            // The format is `PID (NAME) STATE PARENT …`, where the name may contain any character.
             let text = (try? String(contentsOfFile: "/proc/\(id)/stat", encoding: .utf8)) ?? ""
             let fields = text.split(separator: ")").last?.split(separator: " ") ?? []
             return fields.count > 1 && pid_t(fields[1]) == parent
@@ -81,9 +81,9 @@ package struct ChildProcess: Sendable {
 
     package func terminate() { kill(id, SIGTERM) }
 
-    /// Waits until a server listens on a port, at as many addresses as it should.
+    /// Waits until `port` has listeners on `count` addresses.
     ///
-    /// - Returns: false where it has ended instead.
+    /// - Returns: False if the process exited first.
     @discardableResult
     package func listens(on port: Int, addresses count: Int = 1) async throws -> Bool {
         while Self.listeners(on: port) < count {
@@ -93,11 +93,12 @@ package struct ChildProcess: Sendable {
         return true
     }
 
-    /// By the kernel's list, as a connection would be taken for a client.
+    /// Counts the listeners in the kernel's socket table. A test connection is avoided, because the server would treat
+    /// it as a client.
     private static func listeners(on port: Int) -> Int {
         let file = open("/proc/net/tcp", O_RDONLY)
         defer { close(file) }
-        // The kernel gives a page at a time, and Foundation would take the first one for all.
+        // The kernel returns one page per read, and Foundation would stop after the first page.
         var (sockets, page) = ("", [UInt8](repeating: 0, count: 1 << 16))
         while case let size = read(file, &page, page.count), size > 0 {
             sockets += String(decoding: page[..<size], as: UTF8.self)
@@ -110,7 +111,7 @@ package struct ChildProcess: Sendable {
         }
     }
 
-    /// Waits for the exit status, negative for the number of a signal; to be called once.
+    /// Waits for the exit and returns the exit code, or the negated signal number. Call this only once.
     @discardableResult
     package func end() async -> Int32? {
         var statuses = ends.makeAsyncIterator()

@@ -1,18 +1,19 @@
-// The two clocks of the tests; nobody who waits by them takes any real time.
+// Two test clocks. Sleeping on them takes no real time.
 package import ClusterModel
 import Support
 import Synchronization
 
-/// Time that leaps to the end of each wait.
+/// A test clock that jumps to the end of each sleep.
 package final class AutoAdvancingClock: WallClock {
     private let state: Mutex<(now: Instant, waits: [Duration])>
     private let longest: Duration?
     private let onWait: @Sendable (Int) async throws -> Void
 
     /// - Parameters:
-    ///   - start: in November 2026 unless told otherwise, when the recorded certificates and leases are young.
-    ///   - longest: who wants to wait longer than this waits until cancelled.
-    ///   - onWait: what happens in the world during each wait; the first one is number 1.
+    ///   - start: The start time. The default is in November 2026, when the recorded certificates and leases are still
+    ///     fresh.
+    ///   - longest: A sleep that is longer than this lasts until it is cancelled.
+    ///   - onWait: Called during each sleep with its number, starting at 1.
     package init(
         at start: Instant = Instant(milliseconds: 1_795_600_000_000),
         longest: Duration? = nil,
@@ -23,7 +24,7 @@ package final class AutoAdvancingClock: WallClock {
     }
 
     package var now: Instant { state.withLock(\.now) }
-    /// How long each wait was.
+    /// The duration of each sleep so far.
     package var waits: [Duration] { state.withLock(\.waits) }
 
     package func sleep(until instant: Instant) async throws {
@@ -39,7 +40,8 @@ package final class AutoAdvancingClock: WallClock {
     }
 }
 
-/// Time that a test moves by hand. Whoever waits is woken when it has been moved far enough, or when cancelled.
+/// A clock that a test advances manually. A sleeping task wakes when the clock reaches its deadline, or when it is
+/// cancelled.
 package final class ManualClock: WallClock {
     private typealias PendingSleep = (end: Instant, bell: AsyncStream<Never>.Continuation)
 
@@ -49,10 +51,12 @@ package final class ManualClock: WallClock {
 
     package var now: Instant { state.withLock(\.now) }
 
-    /// Nobody notices at once.
+    /// Advances the clock without waking any sleeping task.
     package func advanceWithoutWaking(_ time: Duration) { state.withLock { $0.now = $0.now + time } }
 
-    /// - Parameter count: So many must wait before the time goes on.
+    /// Advances the clock and wakes the tasks that are due.
+    ///
+    /// - Parameter count: The number of tasks that must be sleeping before the clock advances.
     package func advance(_ time: Duration, whileWaiting count: Int) async {
         while state.withLock({ $0.waits.count }) < count { await Task.yield() }
         state.withLock { state in

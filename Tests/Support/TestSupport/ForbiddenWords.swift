@@ -1,6 +1,6 @@
 import Foundation
 
-/// What a thing is not called in the manual and in the help, and its name.
+/// Words that the manual and the help must not use, each with the word to use instead.
 package enum ForbiddenWords {
     private static let names = [
         ("campaign campaigns", "plan, or run"),
@@ -26,7 +26,7 @@ package enum ForbiddenWords {
         by: { $0.words[0] }
     )
 
-    /// The wrong names among the words of a text, each with its index and the right name.
+    /// The forbidden phrases in `words`, each with its index and its replacement.
     package static func wrongNames(in words: [String]) -> [(index: Int, found: String, right: String)] {
         let words = words.map { $0.lowercased().trimmingCharacters(in: .punctuationCharacters) }
         return words.indices.filter { $0 == 0 || words[$0 - 1] != "error" }.flatMap { index in

@@ -1,14 +1,14 @@
 import Foundation
 import Synchronization
 
-/// Ports for servers that tests start side by side.
+/// Finds free ports for test servers that run concurrently.
 package enum FreePort {
-    /// Below those that the system gives to outgoing connections (from 32768 on), so that no other test's connection takes a
-    /// port in the moment before its server does.
+    /// The range is below the ephemeral ports, which start at 32768. So no outgoing connection can take a port just
+    /// before its server binds it.
     private static let range = 20_000..<32_000
     private static let next = Atomic(Int(getpid()) &* 97)
 
-    /// A port on which nothing listens, whatever the address; never the same one twice in a process.
+    /// Returns a port that is free on all addresses. A process never gets the same port twice.
     package static func take() -> Int {
         while true {
             let number = next.wrappingAdd(1, ordering: .relaxed).oldValue

@@ -1,18 +1,19 @@
 package import Foundation
 package import Testing
 
-/// Text that is compared with a file in the folder `Golden` beside the tests.
+/// Compares text with a file in the `Golden` folder next to the test.
 ///
-/// With `EVENKEEL_RECORD=1` in the environment the file is written anew, and the test fails so that nobody forgets it.
+/// With `EVENKEEL_RECORD=1`, the file is rewritten. The test then fails, so that the variable is not left on by
+/// mistake.
 package enum GoldenFile {
-    /// - Parameter test: the file of the test.
+    /// - Parameter test: The path of the test's source file.
     package static func folder(beside test: String = #filePath) -> URL {
         URL(filePath: test).deletingLastPathComponent().appending(path: "Golden")
     }
 
     /// - Parameters:
-    ///   - name: of the file.
-    ///   - test: the file of the test.
+    ///   - name: The name of the golden file.
+    ///   - test: The path of the test's source file.
     package static func expect(
         _ text: String,
         is name: String,
@@ -29,7 +30,7 @@ package enum GoldenFile {
         #expect(text == recorded, "differs from Golden/\(name)", sourceLocation: sourceLocation)
     }
 
-    /// Of all files that begin so.
+    /// The names of all golden files that start with `prefix`.
     package static func names(startingWith prefix: String, beside test: String = #filePath) throws -> Set<String> {
         let names = try FileManager.default.contentsOfDirectory(atPath: folder(beside: test).path)
         return Set(names.filter { $0.hasPrefix(prefix) })

@@ -1,16 +1,16 @@
 package import Foundation
 
-/// A headless Chromium that does as it is told over its DevTools protocol, one message after the other.
+/// A headless Chromium that tests control through the DevTools protocol, one message at a time.
 package final class HeadlessBrowser {
     package struct BrowserError: Error, CustomStringConvertible {
         package var description: String
     }
 
     package static let program = "/usr/bin/chromium"
-    /// The Makefile says whether the machine has the browser and the fonts that the recorded pictures were made with.
+    /// True if the Makefile has found the browser and the fonts that the golden screenshots need.
     package static let isEnabled = ProcessInfo.processInfo.environment["EVENKEEL_PROGRAMS"] == "1"
 
-    /// What the page said on its console, and which addresses it asked for.
+    /// The console messages and errors of the page. `requests` has the URLs that the page requested.
     package private(set) var consoleMessages: [String] = []
     package private(set) var requests: [String] = []
 
@@ -25,7 +25,7 @@ package final class HeadlessBrowser {
     package init() throws {
         try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
         process.executableURL = URL(fileURLWithPath: "/bin/sh")
-        // The browser reads from descriptor 3 and writes to 4.
+        // The browser reads from file descriptor 3 and writes to file descriptor 4.
         process.arguments = [
             "-c", "exec \"$0\" \"$@\" 3<&0 4>&1 </dev/null >/dev/null 2>&1", Self.program, "--headless=new",
             "--no-sandbox",
@@ -55,16 +55,16 @@ package final class HeadlessBrowser {
         requests.removeAll { $0 == file.absoluteString }
     }
 
-    /// Opens what a server gives.
+    /// Opens a URL and waits until the page has loaded.
     package func visit(_ address: String) throws {
         receivedEvents = []
         _ = try sendCommand("Page.navigate", ["url": address])
         while !receivedEvents.contains("Page.loadEventFired") { try handleEvent(nextMessage()) }
-        // What belongs to the browser's own start is not the page's.
+        // Ignores the request for the browser's own start page.
         requests.removeAll { $0 == "about:blank" }
     }
 
-    /// - Parameter width: in CSS pixels.
+    /// - Parameter width: The viewport width in CSS pixels.
     package func show(width: Int, dark: Bool = false, onPaper: Bool = false) throws {
         _ = try sendCommand(
             "Emulation.setDeviceMetricsOverride",
@@ -77,7 +77,7 @@ package final class HeadlessBrowser {
         )
     }
 
-    /// What the JavaScript comes to, as JSON would give it.
+    /// Runs JavaScript on the page and returns its result as a JSON value.
     package func evaluate(_ script: String) throws -> Any? {
         let answer = try sendCommand(
             "Runtime.evaluate",
@@ -95,7 +95,7 @@ package final class HeadlessBrowser {
         _ = try sendCommand("Input.dispatchKeyEvent", stroke.merging(["type": "keyUp"]) { $1 })
     }
 
-    /// The whole page as PNG, at half its size.
+    /// A PNG screenshot of the whole page, at half size.
     package func screenshot() throws -> Data {
         let metrics = try sendCommand("Page.getLayoutMetrics")["cssContentSize"] as? [String: Any]
         let size = (width: metrics?["width"] as? Double ?? 0, height: metrics?["height"] as? Double ?? 0)

@@ -1,4 +1,4 @@
-/// Words in texts for people that mean something only on Kubernetes.
+/// Returns the Kubernetes-specific terms that occur in these user-facing texts.
 package func kubernetesWords(in texts: [String]) -> Set<String> {
     let known: Set<String> = [
         "Deployment", "DaemonSet", "PDB", "PDBs", "StatefulSet", "affinity", "cordoned", "emptyDir", "kubectl",

@@ -1,6 +1,6 @@
 import Foundation
 
-/// A page of the documentation, taken apart as far as its tests need it.
+/// A Markdown page of the documentation, parsed as far as the tests need.
 package struct MarkdownPage: Sendable {
     package enum LineKind: Sendable {
         case blank
@@ -8,7 +8,7 @@ package struct MarkdownPage: Sendable {
         case table
         case picture
         case code
-        /// What the program prints, in a block below a comment with the command: see ``MarkdownPage/screens``.
+        /// A line of program output, in a code block below a comment with the command. See ``MarkdownPage/screens``.
         case screen
         case comment
         case prose
@@ -20,7 +20,7 @@ package struct MarkdownPage: Sendable {
         package let kind: LineKind
     }
 
-    /// Seen from the project's folder.
+    /// The path relative to the project's folder.
     package let path: String
     package let lines: [Line]
 
@@ -48,7 +48,7 @@ package struct MarkdownPage: Sendable {
         }
     }
 
-    /// An indented line is code, unless it goes on with a paragraph.
+    /// An indented line is code, unless it continues a paragraph.
     private static func kind(of text: Substring, after last: LineKind) -> LineKind {
         if text.allSatisfy(\.isWhitespace) { return .blank }
         if text.hasPrefix("#") { return .heading }
@@ -60,14 +60,14 @@ package struct MarkdownPage: Sendable {
 }
 
 extension MarkdownPage {
-    /// The headings below the one with this text, without their marks and backticks.
+    /// The subheadings of the section `title`, without `#` marks and backticks.
     package func headings(below title: String) -> [String] {
         let headings = lines.filter { $0.kind == .heading }.map(\.text)
         guard let start = headings.firstIndex(of: "## \(title)") else { return [] }
         return headings[(start + 1)...].prefix { $0.hasPrefix("###") }.map(Self.title)
     }
 
-    /// What a link to one of the page's headings has after its `#`.
+    /// The link anchors of the page's headings, without the `#`.
     package var anchors: Set<String> {
         Set(
             lines.filter { $0.kind == .heading }.map { line in
@@ -83,12 +83,12 @@ extension MarkdownPage {
 }
 
 extension MarkdownPage {
-    /// A block that shows what the program prints. The comment above it has the command line:
+    /// A code block with program output. The comment above it has the command line:
     ///
     ///     <!-- screen: evenkeel plan maintenance --max-out 3 -->
     package struct OutputBlock: Sendable {
         package let command: String
-        /// Places in ``MarkdownPage/lines`` of what is between the fences.
+        /// The indices in ``MarkdownPage/lines`` of the lines between the code fences.
         package let range: Range<Int>
     }
 

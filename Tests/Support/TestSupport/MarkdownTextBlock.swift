@@ -1,4 +1,4 @@
-/// Words of a page that belong together: a paragraph, an item of a list, a heading, or a row of a table.
+/// The words of one block of a page: a paragraph, a list item, a heading or a table row.
 package struct MarkdownTextBlock: Sendable {
     package struct Word: Sendable {
         package let text: String
@@ -8,7 +8,7 @@ package struct MarkdownTextBlock: Sendable {
     package let isProse: Bool
     package let words: [Word]
 
-    /// A sentence ends with its mark, unless a small letter follows.
+    /// A sentence ends at `.`, `!` or `?`, unless a lowercase letter follows.
     package var sentences: [[Word]] {
         var sentences: [[Word]] = []
         var sentence: [Word] = []
@@ -23,7 +23,7 @@ package struct MarkdownTextBlock: Sendable {
         return sentences
     }
 
-    /// What stands in backticks counts as one word, `Code`; the addresses of links do not count.
+    /// Text in backticks counts as the single word `Code`. Link targets are ignored.
     fileprivate init(_ lines: [MarkdownPage.Line]) {
         var isCode = false
         isProse = lines.first?.kind == .prose
@@ -48,7 +48,7 @@ package struct MarkdownTextBlock: Sendable {
         line.kind != .prose || item(in: line.text) != nil
     }
 
-    /// What stands behind the mark of a list's item; nil where there is none.
+    /// The text after a list marker. Nil if the line is not a list item.
     private static func item(in line: String) -> Substring? {
         let text = line.drop { $0 == " " }
         let number = text.prefix(while: \.isNumber)
@@ -58,7 +58,7 @@ package struct MarkdownTextBlock: Sendable {
 }
 
 extension MarkdownPage {
-    /// Everything but code and pictures.
+    /// The text blocks of the page, without code and images.
     package var passages: [MarkdownTextBlock] {
         var passages: [[Line]] = [[]]
         for line in lines {

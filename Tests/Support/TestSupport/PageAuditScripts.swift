@@ -1,7 +1,9 @@
-/// What a page is asked in the browser; each script comes to a list of complaints.
+/// JavaScript checks that tests run on a page in the browser. The audits return a list of problems.
 package enum PageAuditScripts {
-    /// Every number that is shown is the JSON's: it stands in a `data` element whose value is that at its path, and whose
-    /// text says the same as far as it goes. What else has digits is a moment, a name or a drawing.
+    /// Checks that every number on the page matches the embedded JSON.
+    ///
+    /// Each number must be in a `data` element whose value equals the JSON value at its path. Its text must match
+    /// within rounding. Other digits may occur only in times, names and charts.
     package static let numbers = """
         (() => {
           const report = JSON.parse(document.getElementById('report').textContent);
@@ -31,8 +33,10 @@ package enum PageAuditScripts {
         })()
         """
 
-    /// WCAG 2.2 as far as a program can tell: contrast as painted (1.4.3), names of drawings (1.1.1), headings and tables
-    /// (1.3.1), the page's language and title (3.1.1, 2.4.2), no sideways scrolling (1.4.10).
+    /// Checks the rules of WCAG 2.2 that a program can test.
+    ///
+    /// These are contrast (1.4.3), chart labels (1.1.1), headings and tables (1.3.1), language and title (3.1.1,
+    /// 2.4.2), and no horizontal scrolling (1.4.10).
     package static let accessibility = """
         (() => {
           const complaints = [];
@@ -71,7 +75,7 @@ package enum PageAuditScripts {
         })()
         """
 
-    /// The element that has the keyboard, and whether it can be seen.
+    /// Returns the class of the focused element, and whether its focus is visible.
     package static let focus = """
         (() => {
           const box = document.activeElement.getBoundingClientRect();
@@ -79,8 +83,8 @@ package enum PageAuditScripts {
         })()
         """
 
-    /// How much two pictures differ, as a share of their patches of eight by eight pixels whose mean color is another. Fonts
-    /// of another version move letters by a pixel or two, which a patch hardly feels.
+    /// Returns the share of 8 by 8 pixel patches whose mean color differs between two screenshots. Patches tolerate
+    /// other font versions, which move letters by a pixel or two.
     package static func difference(_ one: String, _ other: String) -> String {
         """
         (async () => {

@@ -1,9 +1,9 @@
 import Foundation
 
-/// Pairs of SSH keys for the servers and people of tests, made by `ssh-keygen`.
+/// SSH key pairs for test servers and users, made by `ssh-keygen`.
 ///
-/// A process makes few of them and hands them out in turn: making one takes longer than many a test. Those that are handed out
-/// one after another differ.
+/// Making a key takes longer than many tests, so a process makes only a few and reuses them in turn. Consecutive keys
+/// always differ.
 package actor SSHKeyPairPool {
     package static let shared = SSHKeyPairPool()
 
@@ -16,12 +16,12 @@ package actor SSHKeyPairPool {
         var passphrase: String
     }
 
-    /// Two servers with three keys each have none in common.
+    /// With six keys, two servers with three keys each share no key.
     private static let poolSize = 6
     private var pairs: [KeyOptions: [(secret: Data, open: Data)]] = [:]
     private var turns: [KeyOptions: Int] = [:]
 
-    /// Writes the secret key to a file that only its owner reads, and the public one to that with `.pub`.
+    /// Writes the private key to `path`, readable only by its owner, and the public key to `path` plus `.pub`.
     package func write(to path: String, type: String = "ed25519", passphrase: String = "") async throws {
         let kind = KeyOptions(type: type, passphrase: passphrase)
         let turn = turns[kind, default: 0]
@@ -35,7 +35,7 @@ package actor SSHKeyPairPool {
             }
             return try pair.open.write(to: URL(filePath: path + ".pub"))
         }
-        // The shortest RSA keys that everybody still takes are made soonest.
+        // 2048 bits is the shortest RSA length that all servers accept, and the fastest to generate.
         let length = type == "rsa" ? ["-b", "2048"] : []
         let arguments = ["-q", "-t", type] + length + ["-N", passphrase, "-C", "test", "-f", path]
         guard await (try ChildProcess("/usr/bin/ssh-keygen", arguments)).end() == 0 else {

@@ -1,4 +1,5 @@
-/// SplitMix64 (Steele, Lea, Flood 2014): small, seeded, the same everywhere, so that a failure can be repeated.
+/// SplitMix64 (Steele, Lea, Flood 2014): a small seeded generator. It gives the same numbers everywhere, so that a
+/// failure can be reproduced.
 package struct SplitMix: RandomNumberGenerator, Sendable {
     private var state: UInt64
 

@@ -1,11 +1,11 @@
 import Foundation
 
-/// TLS in front of a plain server: socat takes the connections, and hands on what is in them.
+/// A TLS-terminating proxy in front of a plain server, implemented with socat.
 package struct TLSProxy {
-    /// In PEM.
+    /// The server certificate in PEM format.
     package var certificate: String
     package var key: String
-    /// Where clients must show a certificate, who vouches for it.
+    /// The CA that must have signed client certificates. Nil if clients need no certificate.
     package var authority: String?
 
     package init(certificate: String, key: String, authority: String? = nil) {
@@ -13,8 +13,8 @@ package struct TLSProxy {
     }
 
     /// - Parameters:
-    ///   - port: of the plain server.
-    ///   - body: is told on which port TLS is spoken.
+    ///   - port: The port of the plain server.
+    ///   - body: Receives the TLS port.
     package func serve<Value>(
         to port: Int,
         on host: String = "127.0.0.1",

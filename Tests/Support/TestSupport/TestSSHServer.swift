@@ -1,7 +1,7 @@
 package import Foundation
 import Synchronization
 
-/// A real sshd on the loopback for the time of a test. Whoever runs the tests may log in.
+/// A real sshd on the loopback interface for one test. The user who runs the tests may log in.
 package final class TestSSHServer: Sendable {
     package struct SSHServerError: Error {
         package let reason: String
@@ -9,7 +9,7 @@ package final class TestSSHServer: Sendable {
         package init(reason: String) { self.reason = reason }
     }
 
-    /// Has its keys, `sshd_config` and `log`, and is the HOME of its sessions.
+    /// Contains the server's keys, `sshd_config` and `log`, and is the HOME of its sessions.
     package let folder: URL
     package let port: Int
     private let addresses: [String]
@@ -17,18 +17,18 @@ package final class TestSSHServer: Sendable {
     private let command: [String]
     private let process: Mutex<ChildProcess>
 
-    /// The process that listens.
+    /// The ID of the listening process.
     package var id: pid_t { process.withLock(\.id) }
 
-    /// Runs `body` beside a server, which ends afterwards.
+    /// Starts a server, runs `body`, and stops the server.
     ///
     /// - Parameters:
-    ///   - folder: where its keys are already.
-    ///   - hostKeys: the files with its own keys.
-    ///   - logins: the file with the public keys that may log in.
-    ///   - settings: lines that count more than the usual ones.
-    ///   - rules: the last lines of its settings, such as those with `Match`.
-    ///   - launcher: a command that gets the server's own as its last words, and becomes it.
+    ///   - folder: The folder that already contains the keys.
+    ///   - hostKeys: The file names of the host keys.
+    ///   - logins: The file with the public keys that may log in.
+    ///   - settings: Lines of sshd_config that override the defaults.
+    ///   - rules: The last lines of sshd_config, such as `Match` blocks.
+    ///   - launcher: A wrapper command that receives the sshd command as its last arguments and executes it.
     package static func run<Value>(
         in folder: URL,
         addresses: [String] = ["127.0.0.1"],
@@ -45,7 +45,7 @@ package final class TestSSHServer: Sendable {
         let port = FreePort.take()
         let listenLines = ["Port \(port)"] + addresses.map { "ListenAddress \($0)" }
         let keys = hostKeys.map { "HostKey \(folder.path)/\($0)" } + ["AuthorizedKeysFile \(folder.path)/\(logins)"]
-        // Of this keyword the last line counts, not the first one.
+        // For `MaxStartups`, the last line wins, not the first.
         let startups = settings.contains { $0.hasPrefix("MaxStartups") } ? [] : ["MaxStartups 200"]
         let lines = settings + listenLines + keys + startups + [usual, "SetEnv HOME=\(folder.path)", rules, ""]
         try Data(lines.joined(separator: "\n").utf8).write(to: folder.appending(path: "sshd_config"))
@@ -68,7 +68,7 @@ package final class TestSSHServer: Sendable {
         LogLevel VERBOSE
         """
 
-    /// Without PAM, sshd lets no account in whose password is locked.
+    /// Without PAM, sshd rejects accounts with a locked password.
     private static var needsPAM: Bool {
         let shadow = (try? String(contentsOfFile: "/etc/shadow", encoding: .utf8)) ?? ""
         return shadow.split(separator: "\n").contains { $0.hasPrefix("\(NSUserName()):!") }
@@ -90,12 +90,12 @@ package final class TestSSHServer: Sendable {
 
     package func text(_ name: String) throws -> String { try String(contentsOfFile: path(name), encoding: .utf8) }
 
-    /// One of its own keys without the comment.
+    /// A public key from the server's folder, without its comment. The default is the first host key.
     package func publicKey(_ name: String? = nil) throws -> String {
         try text("\(name ?? hostKey).pub").split(separator: " ").prefix(2).joined(separator: " ")
     }
 
-    /// What a file of known hosts says of it.
+    /// The known_hosts lines for this server.
     package var knownHostsText: String {
         get throws {
             let key = try publicKey()
@@ -103,7 +103,7 @@ package final class TestSSHServer: Sendable {
         }
     }
 
-    /// The processes that serve its connections.
+    /// The IDs of the processes that serve the server's connections.
     package func sessions() throws -> [pid_t] { try ChildProcess.children(of: id) }
 
     /// Kills the server and its sessions at once, as a power failure would.
@@ -113,7 +113,7 @@ package final class TestSSHServer: Sendable {
         await listener.end()
     }
 
-    /// Starts the server again after ``kill()``; it may come back with another key.
+    /// Starts the server again after ``kill()``, optionally with a new host key.
     package func start(newHostKey: Bool = false) async throws {
         if newHostKey {
             for name in [hostKey, hostKey + ".pub"] { try FileManager.default.removeItem(atPath: path(name)) }

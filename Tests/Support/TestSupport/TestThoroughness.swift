@@ -3,17 +3,17 @@ package import Testing
 
 /// How many random cases a test plays: a share of them after each change, all of them in `make thorough` and `make soak`.
 package enum TestThoroughness {
-    /// `EVENKEEL_THOROUGH=1` asks for all.
+    /// True if `EVENKEEL_THOROUGH=1` requests all cases.
     package static let isEnabled = ProcessInfo.processInfo.environment["EVENKEEL_THOROUGH"] == "1"
 
     package static func cases(_ share: Int, of all: Int) -> Int { isEnabled ? all : share }
 
-    /// Some of the cases, from first to last, or all of them.
+    /// All cases in thorough mode. Otherwise `share` evenly spaced cases.
     package static func cases<Case>(_ share: Int, among all: [Case]) -> [Case] {
         isEnabled || share >= all.count ? all : (0..<share).map { all[$0 * all.count / share] }
     }
 
-    /// The instants from 1 to `last`, or every `step`th of them.
+    /// The numbers from 1 to `last`: all of them in thorough mode, otherwise every `step`th.
     package static func instants(to last: Int, by step: Int) -> StrideThrough<Int> {
         stride(from: 1, through: last, by: isEnabled ? 1 : step)
     }

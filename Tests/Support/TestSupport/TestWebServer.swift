@@ -4,17 +4,17 @@ package import NIOHTTP1
 import NIOPosix
 import Synchronization
 
-/// A web server on the loopback, or on a Unix socket, whose answers the test decides.
+/// An HTTP server on the loopback interface or a Unix socket. The test defines its responses.
 package final class TestWebServer: Sendable {
     package struct ReceivedRequest: Sendable {
-        /// How many were asked before.
+        /// The number of earlier requests.
         package let number: Int
         package let method: String
-        /// With its query.
+        /// The path, including the query.
         package let path: String
         package let headers: HTTPHeaders
         package let data: Data
-        /// Of its connection, in the order in which they were made.
+        /// The number of the request's connection, in the order of connecting, starting at 1.
         package let connection: Int
 
         package var body: String { String(decoding: data, as: UTF8.self) }
@@ -24,11 +24,11 @@ package final class TestWebServer: Sendable {
         case head(Int, HTTPHeaders = [:])
         case bytes([UInt8])
         case end
-        /// The connection ends, whatever was promised.
+        /// Closes the connection, even if the response is incomplete.
         case hangUp
     }
 
-    /// What is answered; without `end` the answer goes on for ever.
+    /// Returns the response for a request. Without `end`, the response never finishes.
     package typealias ResponseScript = @Sendable (ReceivedRequest) -> [ResponseStep]
 
     private let script: Mutex<ResponseScript>
@@ -42,22 +42,22 @@ package final class TestWebServer: Sendable {
     package var port: Int { listener.withLock { $0?.localAddress?.port } ?? 0 }
     package var url: String { "http://127.0.0.1:\(port)" }
 
-    /// Answers so from now on.
+    /// Sends this response to all later requests.
     package func answer(_ text: String = "", status: Int = 200, _ headers: HTTPHeaders = [:]) {
         script.withLock { $0 = { _ in .text(text, status: status, headers) } }
     }
 
-    /// Answers nothing from now on.
+    /// Leaves all later requests unanswered.
     package func stopResponding() { script.withLock { $0 = { _ in [] } } }
 
-    /// Ends all connections, as a server that restarts does.
+    /// Closes all connections, as a restarting server does.
     package func hangUp() async {
         for channel in channels.withLock(\.self) { try? await channel.close() }
     }
 
-    /// Serves while `body` runs.
+    /// Runs the server while `body` runs.
     ///
-    /// - Parameter socket: the path of a Unix socket to listen on; nil for a port of the loopback.
+    /// - Parameter socket: The path of a Unix socket to listen on. Nil for a loopback port.
     package static func serve<Value>(
         on socket: String? = nil,
         _ script: @escaping ResponseScript = { _ in .text("all well") },
@@ -147,7 +147,7 @@ package final class TestWebServer: Sendable {
 }
 
 extension [TestWebServer.ResponseStep] {
-    /// A whole answer.
+    /// The steps of a complete response.
     package static func text(_ text: String, status: Int = 200, _ headers: HTTPHeaders = [:]) -> Self {
         [.head(status, headers), .bytes([UInt8](text.utf8)), .end]
     }

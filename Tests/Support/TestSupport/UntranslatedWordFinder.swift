@@ -1,6 +1,6 @@
 import Foundation
 
-/// What a page says in words.
+/// Finds untranslated English words in an HTML page.
 package enum UntranslatedWordFinder {
     /// Words that are the same in every language of the pages.
     private static let common: Set<String> = [
@@ -9,7 +9,8 @@ package enum UntranslatedWordFinder {
         "UTC",
     ]
 
-    /// English words that a reader of a Korean page would see or hear; without names, which are marked as such or given.
+    /// The English words that a reader of a Korean page would see or hear. Ignores `names`, and text marked with
+    /// `translate="no"`.
     package static func english(in page: String, names: Set<String> = []) -> [String] {
         var text = page.replacing(/<(script|style)[^>]*>[\s\S]*?<\/\1>/, with: " ")
         text = text.replacing(/<(\w+)[^>]*translate="no"[^>]*>[^<]*<\/\1>/, with: " ")

@@ -9,7 +9,7 @@ import Simulation
 import Storage
 import TestSupport
 
-/// A random night of a practice cluster: calm hours with mishaps around a campaign with faults and kills.
+/// A random simulation on a fake cluster: a run with faults and kills, with random incidents before and after it.
 struct RandomIncidentSimulation {
     private(set) var virtualRun: VirtualTimeRun
     private var random: SplitMix
@@ -40,7 +40,7 @@ struct RandomIncidentSimulation {
         for _ in 0..<12 { injectRandomIncident() }
         restoreCluster()
         runStart = virtualRun.cluster.now
-        // A quarter of the runs die somewhere, and nobody resumes them.
+        // A quarter of the runs are killed at a random point and never resumed.
         _ = virtualRun.drive(dyingAfter: random.below(4) == 0 ? 30 + random.below(300) : .max)
         let last = events.last?.at
         virtualRun.recording?.die(lastEvent: last)
@@ -49,7 +49,7 @@ struct RandomIncidentSimulation {
         virtualRun.recording?.finish(at: end)
     }
 
-    /// What the watcher wrote down, through its file.
+    /// Saves the watcher's observations to a database file, and reads them back.
     func watched() async throws -> RecordedClusterHealth {
         let folder = FileManager.default.temporaryDirectory.appending(path: "evenkeel-night-\(UUID().uuidString)")
         defer { try? FileManager.default.removeItem(at: folder) }
@@ -60,7 +60,7 @@ struct RandomIncidentSimulation {
         return watch
     }
 
-    /// What the run and the watcher wrote down.
+    /// Returns the availability history from the records of the run and the watcher.
     func ledger(_ watch: RecordedClusterHealth) -> AvailabilityHistory {
         var entry = AvailabilityHistory.RunEntry(run: run, plan: plan, events: events, samples: chronicle.samples)
         entry.isActive = false
@@ -95,7 +95,7 @@ struct RandomIncidentSimulation {
         )
     }
 
-    /// A stretch of the night, or all of it.
+    /// A random part of the simulated time, or all of it.
     var randomPeriod: ReportPeriod {
         var dice = random
         let length = end.since(start).milliseconds
@@ -132,7 +132,7 @@ struct RandomIncidentSimulation {
         virtualRun.observe(runIsThere: false)
     }
 
-    /// All is there again before the campaign.
+    /// Restores all nodes, workloads and PDBs before the run.
     private mutating func restoreCluster() {
         for node in nodes where !has(.node, "", node) { toggle(node) }
         for app in apps {
@@ -180,7 +180,8 @@ struct RandomIncidentSimulation {
         }
     }
 
-    /// A budget comes only to an app that has pods: it belongs to the workloads whose pods it has selected.
+    /// Deletes the app's PDB, or creates it if the app has pods. A PDB is attributed to workloads through the pods that
+    /// it selects.
     private mutating func toggleBudget(of app: RandomRunScenario.ScenarioWorkload) {
         if has(.budget, "shop", app.name) {
             virtualRun.cluster.send("DELETE", "\(Self.budgets)/\(app.name)")

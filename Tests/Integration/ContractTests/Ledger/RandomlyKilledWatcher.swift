@@ -5,7 +5,7 @@ import TestSupport
 
 @testable import Monitoring
 
-/// A watcher that is killed now and then and started again, without the time that a process would need.
+/// A simulated health watcher that is killed and restarted at random, without a real process.
 struct RandomlyKilledWatcher {
     private struct ObservedSpan {
         var seen: Interval
@@ -16,13 +16,13 @@ struct RandomlyKilledWatcher {
 
     private var state: HealthRecordingState?
     private var spans: [ObservedSpan] = []
-    /// What a new process would read.
+    /// The last saved observation of each subject, which a restarted watcher reads.
     private var written: [WatchedHealthSample.Subject: WatchedHealthSample] = [:]
     private var random: SplitMix
 
     init(seed: UInt64) { random = SplitMix(seed: ~seed) }
 
-    /// When it looked, as far as it wrote it down.
+    /// The periods that the watcher has saved as observed.
     var watchPeriods: [Interval] { spans.map(\.seen) }
 
     mutating func observe(at cluster: Cluster, now: Instant) {

@@ -2,7 +2,8 @@ import ClusterModel
 import Planning
 import Rollout
 
-/// The figures of both reports, each under its path in the JSON, in which a thing's name stands for its place.
+/// The expected figures of the run report and the period report, by JSON path. In a path, an array element's name
+/// replaces its index.
 extension ReferenceCalculation {
     var runFigures: [String: Double] {
         var all = FiguresByPath()
@@ -37,7 +38,7 @@ extension ReferenceCalculation {
         return all.values
     }
 
-    /// How full the nodes were only the run can tell; how many pods moved is counted here.
+    /// Counts the moved pods independently. The node utilization is copied from the run, which is its only source.
     private func addRebalance(_ all: inout FiguresByPath) {
         let sums = simulation.events.compactMap { if case .rebalanced(let sum) = $0.event { sum } else { nil } }
         guard let sum = sums.first else { return }
@@ -48,7 +49,7 @@ extension ReferenceCalculation {
         }
     }
 
-    /// Of the report on a period, with an objective that promises 99.95 % over `window`.
+    /// Returns the figures of a period report with an objective of 99.95% over `window`.
     func periodFigures(from start: Int64, to end: Int64) -> [String: Double] {
         var all = FiguresByPath()
         let sums = apps(from: start, to: end).map { ($0, presentSums(app: $0, from: start, to: end)) }
@@ -104,7 +105,7 @@ extension ReferenceCalculation {
         all["observation"] = ["secondsObserved": seconds(seen), "secondsUnobserved": seconds(end - start - seen)]
     }
 
-    /// What the apps went through while they were there, and how long that was.
+    /// Returns the total availability sums of the apps while they existed, and the total of that time.
     private func objectiveTotals(
         _ apps: [String],
         from start: Int64,
@@ -115,7 +116,7 @@ extension ReferenceCalculation {
         return (total, times.reduce(0) { $0 + $1.to - $1.from })
     }
 
-    /// The promise speaks of the `window` up to `end`; it is judged from `start` on.
+    /// Adds the figures of the objective from `start` to `end`. The burn rate covers only the last `window`.
     private func addObjective(from start: Int64, to end: Int64, _ all: inout FiguresByPath) {
         let path = "objectives.shop/*"
         let members = apps(from: start, to: end)
@@ -172,7 +173,7 @@ extension ReferenceCalculation {
 
     // MARK: Of the run
 
-    /// Whether it has a part in this time, be it only a moment.
+    /// True if the run overlaps this period, even for an instant.
     private func hasRun(from start: Int64, to end: Int64) -> Bool {
         run.from < end && max(run.to, run.from + 1) > start
     }
@@ -198,7 +199,7 @@ extension ReferenceCalculation {
         return pods > 0 && isFinished ? Double(evictions) / Double(pods) : nil
     }
 
-    /// From a wave's end, or the resumption after it, to the next one's begin.
+    /// The total milliseconds between waves: from the end of a wave, or a later resume, to the start of the next.
     private var waiting: Int64 {
         let marks = simulation.events.filter {
             ["waveFinished", "waveAdmitted", "resumed"].contains($0.event.enumCaseName)
@@ -218,7 +219,7 @@ extension ReferenceCalculation {
     private func count(_ word: String) -> Int { simulation.events.count { $0.event.enumCaseName == word } }
 }
 
-/// Numbers by their path.
+/// Report figures, by JSON path.
 struct FiguresByPath {
     private(set) var values: [String: Double] = [:]
 

@@ -1,10 +1,9 @@
 import ClusterModel
 import Rollout
 
-/// The figures of reports that are about one node or one app. What both kinds of report have in common is taken from the
-/// report on everything.
+/// The expected figures of reports about one node or one app. Figures common to all reports come from the full report.
 extension ReferenceCalculation {
-    /// - Parameter node: one that the run was to serve.
+    /// - Parameter node: a node in the run's plan.
     func figures(ofNode node: String, from start: Int64, to end: Int64) -> [String: Double] {
         var own = self
         own.nodeTimelines = nodeTimelines.filter { $0.key == node }
@@ -39,7 +38,7 @@ extension ReferenceCalculation {
         return all
     }
 
-    /// How often each pod moved is only said of a whole run.
+    /// Counts the matching evictions and refusals. Removes `movesPerPod`, which exists only for a whole run.
     private func countMoves(_ all: inout FiguresByPath, of isMeant: (_ node: String, _ pod: PodID) -> Bool) {
         let path = "runs.\(VirtualTimeRun.run)"
         guard all[path, "nodes"] != nil else { return }

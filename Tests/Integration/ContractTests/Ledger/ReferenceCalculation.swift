@@ -3,20 +3,21 @@ import ClusterModel
 import Planning
 import Rollout
 
-/// Every figure of a night by a second way: the time is cut where anything changes, and each piece is looked at by itself.
+/// Computes every report figure of a simulated run independently of the product. Cuts the time at every change, and
+/// evaluates each slice separately.
 struct ReferenceCalculation {
     private(set) var slices: [TimeSlice]
     var nodeTimelines: [String: ReferenceNodeTimeline]
-    /// By node: when it was cordoned, and the run has written nothing of that.
+    /// The periods in which a node was cordoned without an event of the run, by node.
     private var externalCordons: [String: [(from: Int64, to: Int64)]] = [:]
     let apps: [String]
-    /// The run's begin and end.
+    /// The start and end times of the run.
     let run: (from: Int64, to: Int64)
     let simulation: RandomIncidentSimulation
-    /// The milliseconds that the objective speaks of.
+    /// The window of the availability objective, in milliseconds.
     let window: Int64 = 1_800_000
 
-    /// For a report on the time between these two.
+    /// Prepares the calculation for a report from `start` to `end`.
     init(_ simulation: RandomIncidentSimulation, from start: Int64, to end: Int64) {
         let chronicle = simulation.chronicle
         let events = simulation.events
@@ -55,7 +56,8 @@ struct ReferenceCalculation {
         markOutOfServiceNodes()
     }
 
-    /// Says of each slice which nodes were out of service then. One that the run left cordoned is back when a watcher sees that.
+    /// Marks in each slice the nodes that were out of service. A node that the run left cordoned is back when a watcher
+    /// sees it uncordoned.
     private mutating func markOutOfServiceNodes() {
         for (name, passage) in nodeTimelines {
             var passage = passage
@@ -83,7 +85,7 @@ struct ReferenceCalculation {
         }
     }
 
-    /// What a watcher saw, each from its first sight to its last one.
+    /// Returns the periods in which the watcher saw the node cordoned.
     private func cordonsSeen(of node: String) -> [(from: Int64, to: Int64)] {
         var cordons: [(from: Int64, to: Int64)] = []
         var wasCordoned = false
@@ -96,7 +98,8 @@ struct ReferenceCalculation {
         return cordons
     }
 
-    /// What is seen within five seconds of the cordon may be older than that.
+    /// Returns when the watcher saw the node uncordoned. Ignores the first five seconds after the cordon, in which the
+    /// data may be stale.
     private func returnSeen(of node: String, after absence: ReferenceNodeTimeline.CordonPeriod) -> Int64 {
         let isBack = slices.map { $0.isSeenByWatcher && !$0.state.cordoned.contains(node) }
         let first = max(absence.to, absence.from + 5000)
@@ -107,7 +110,7 @@ struct ReferenceCalculation {
         return max(absence.to, slices[place].from)
     }
 
-    /// Its last end, where it was not taken up again.
+    /// Returns the time of the run's last halt or finish. Nil if there is none, or the run was resumed after it.
     private static func end(of events: [RecordedEvent]) -> Int64? {
         guard let last = events.last(where: { ["halted", "finished", "resumed"].contains($0.event.enumCaseName) })
         else {
@@ -116,13 +119,13 @@ struct ReferenceCalculation {
         return last.event.enumCaseName == "resumed" ? nil : last.at.milliseconds
     }
 
-    /// When the run wrote something for the last time.
+    /// Returns the time of the run's last event or health sample.
     private static func lastEntry(of night: RandomIncidentSimulation) -> Int64 {
         let times = [night.events.last?.at, night.chronicle.samples.last?.at].compactMap(\.self)
         return max(night.runStart, times.max() ?? night.runStart).milliseconds
     }
 
-    /// The apps that have a part in this time.
+    /// Returns the apps that a report on this period includes.
     func apps(from start: Int64, to end: Int64) -> [String] {
         apps.filter { app in
             let seen = slices.filter { $0.from >= start && $0.to <= end && $0.isObserved }
@@ -130,7 +133,7 @@ struct ReferenceCalculation {
         }
     }
 
-    /// The nodes that were there in this time, were missed, or were held out of service.
+    /// Returns the nodes that existed in this period, were temporarily missing, or were out of service.
     func nodes(from start: Int64, to end: Int64) -> [String] {
         Set(slices.flatMap(\.state.nodes.keys)).filter { node in
             let inside = slices.filter { $0.from >= start && $0.to <= end }
@@ -145,13 +148,13 @@ struct ReferenceCalculation {
         slices.last { $0.isSeenByWatcher && $0.state.nodes[node] != nil }?.from ?? .min
     }
 
-    /// While it was there.
+    /// Returns the availability sums of an app for the time in which it existed.
     func presentSums(app: String, from start: Int64, to end: Int64) -> AvailabilitySums {
         let time = presence(of: app, from: start, to: end)
         return sums(app: app, from: time.from, to: time.to)
     }
 
-    /// While it was there.
+    /// Returns the availability sums of a node for the time in which it existed.
     func presentSums(node: String, from start: Int64, to end: Int64) -> AvailabilitySums {
         let time = presence(ofNode: node, from: start, to: end)
         return sums(node: node, from: time.from, to: time.to)
@@ -175,13 +178,14 @@ struct ReferenceCalculation {
         )
     }
 
-    /// The run says what it saw at once, a watcher only what it vouches for.
+    /// Returns when the app was first observed. The run records at once, but the watcher counts only within its saved
+    /// periods.
     private func firstSeen(of app: String) -> Int64 {
         let runBegin = simulation.chronicle.runWatchPeriods.first?.start.milliseconds ?? .max
         return min(runBegin, watchBegin { $0.apps[app] != nil })
     }
 
-    /// Up to where, on both sides of the time in which the app wanted pods, nobody can say that it was not there.
+    /// Returns the period in which the app wanted pods, extended over the unobserved time before and after it.
     func presence(of app: String, from start: Int64, to end: Int64) -> (from: Int64, to: Int64) {
         let first = firstSeen(of: app)
         let seen = slices.filter { $0.from >= start && $0.to <= end && $0.isObserved }
@@ -189,7 +193,8 @@ struct ReferenceCalculation {
         return presence(seen, isThere, from: start, to: end)
     }
 
-    /// The same of a node, which only the watcher sees; before it was seen, also the run can tell that it was not there.
+    /// Returns the period in which the node may have existed. Only the watcher records nodes, but before its first
+    /// record the run's observed time also counts as absence.
     private func presence(ofNode node: String, from start: Int64, to end: Int64) -> (from: Int64, to: Int64) {
         let first = watchBegin { $0.nodes[node] != nil }
         let last = lastSeen(of: node)
@@ -212,8 +217,8 @@ struct ReferenceCalculation {
         return (come > 0 ? seen[come - 1].to : start, last + 1 < seen.count ? seen[last + 1].from : end)
     }
 
-    /// From each eviction of the app's pods until as many as before were seen to be healthy after it, but at most until 15
-    /// minutes after the run's work on the node. Both ends are 5 seconds wider.
+    /// Returns the planned maintenance periods of an app. Each lasts from an eviction until as many pods as before were
+    /// seen healthy. It ends at most 15 minutes after the run's work on the node. Both ends have 5 seconds of slack.
     private func moves(of app: String) -> [(from: Int64, to: Int64)] {
         let slack: Int64 = 5000
         let first = firstSeen(of: app)
@@ -242,7 +247,7 @@ struct ReferenceCalculation {
         }
     }
 
-    /// When the run gave the node of this event back, or stopped.
+    /// Returns when the run finished with the node of this event, or stopped.
     private func lastWork(after place: Int) -> Int64 {
         let events = simulation.events
         let node = events[place].event.node
@@ -256,7 +261,7 @@ struct ReferenceCalculation {
         return events[events.count - 1].at.milliseconds
     }
 
-    /// Only the watcher looks at nodes.
+    /// Returns the availability sums of a node. Only the watcher observes nodes.
     private func sums(node: String, from start: Int64, to end: Int64) -> AvailabilitySums {
         let first = watchBegin { $0.nodes[node] != nil }
         let last = lastSeen(of: node)
@@ -267,7 +272,7 @@ struct ReferenceCalculation {
             availability: { slice in
                 if slice.from < first { return .unknown }
                 if !slice.isSeenByWatcher { return .unobserved }
-                // One that is away and comes back was missed.
+                // A missing node counts as down if it comes back later.
                 return slice.state.nodes[node] ?? (slice.from > last) ? .up : .down
             },
             maintenance: (nodeTimelines[node]?.cordonPeriods.map { (from: $0.from, to: $0.to + 5000) } ?? [])
@@ -275,7 +280,8 @@ struct ReferenceCalculation {
         )
     }
 
-    /// When a watcher begins to vouch for a thing that it has seen, be it by a look after which it was killed.
+    /// Returns the start of the first saved watch time after the watcher saw a matching state. This includes a state
+    /// seen just before the watcher was killed.
     private func watchBegin(of has: (TrueClusterState) -> Bool) -> Int64 {
         let periods = simulation.chronicle.watcher.watchPeriods
         let sight = simulation.chronicle.states.first { look in

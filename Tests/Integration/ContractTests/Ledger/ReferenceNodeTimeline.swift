@@ -1,13 +1,14 @@
 import ClusterModel
 import Rollout
 
-/// A node's way through a run, by pairing each of its events with the one that ended what it began.
+/// The timeline of one node in a run, computed by pairing its start and end events.
 struct ReferenceNodeTimeline {
-    /// From cordon to uncordon, or to the run's end; the events between, and whether it failed.
+    /// The time from a cordon to the uncordon or the end of the run, and whether the node failed in it.
     struct CordonPeriod {
         var from: Int64
         var to: Int64
-        /// Later than `to` where the run left the node cordoned: until somebody saw it back, or the report was made.
+        /// When the node was back in service. Later than `to` if the run left it cordoned: when a watcher saw it
+        /// uncordoned, or the report time.
         var back: Int64
         var hasFailed: Bool
     }
@@ -28,12 +29,12 @@ struct ReferenceNodeTimeline {
     private(set) var isReturned = false
     private(set) var hasFailed = false
 
-    /// Up to when the run's own report counts it as out of service.
+    /// The milliseconds for which the run's report counts the node as out of service.
     private(set) var out: Int64 = 0
 
     /// - Parameters:
-    ///   - end: of the run.
-    ///   - now: when the report is made.
+    ///   - end: the end time of the run.
+    ///   - now: the time of the report.
     init(_ name: String, _ events: [RecordedEvent], end: Int64, now: Int64) {
         let all = events.enumerated().map { IndexedEvent($0.offset, $0.element.at.milliseconds, $0.element.event) }
         let own = all.filter { $0.event.node == name }
@@ -43,7 +44,7 @@ struct ReferenceNodeTimeline {
         while let begin = rest.firstIndex(where: { $0.event.enumCaseName == "cordoned" }) {
             let stop = rest[begin...].firstIndex { ["uncordoned", "foundOpen"].contains($0.event.enumCaseName) }
             let inside = rest[begin..<(stop ?? rest.endIndex)]
-            // One that was found in service has been out for as long as the run had to do with it.
+            // If the run found the node already uncordoned, the period ends with the node's previous event.
             let to = stop.map { own[own[$0].event.enumCaseName == "foundOpen" ? $0 - 1 : $0].at } ?? end
             let back = stop == nil ? now : to
             let hasFailed = inside.contains { $0.event.enumCaseName == "nodeFailed" }
@@ -67,7 +68,7 @@ struct ReferenceNodeTimeline {
         hasFailed = own.contains { $0.event.enumCaseName == "nodeFailed" && $0.place > lastResumption }
     }
 
-    /// The parts of an absence, each from its mark to the next.
+    /// Adds up the phases and steps of one cordon period. Each phase lasts from its event to the next.
     private mutating func measure(_ entries: [IndexedEvent], until end: Int64) {
         let marks = entries.filter { ["drained", "verified"].contains($0.event.enumCaseName) }
         parts["drain", default: 0] += (marks.first?.at ?? end) - entries[0].at
@@ -92,7 +93,7 @@ struct ReferenceNodeTimeline {
         }
     }
 
-    /// The figures by their names in the JSON.
+    /// The figures, by their keys in the report's JSON.
     var figures: [String: Double] {
         var figures = ["outOfService": seconds(out), "evictions": Double(evictions)]
         for part in ["drain", "service", "reboot", "verify", "return", "recovery"] {
@@ -103,7 +104,7 @@ struct ReferenceNodeTimeline {
 }
 
 extension RunEvent {
-    /// Its case's name.
+    /// The name of the enum case.
     var enumCaseName: String { String("\(self)".prefix { $0.isLetter }) }
 
     fileprivate var node: String? {

@@ -6,8 +6,8 @@ import Simulation
 import TestSupport
 import Testing
 
-/// A thousand random nights of the practice cluster in virtual time: every number of both reports against a second
-/// calculation that shares nothing with the first, from what really was so.
+/// Simulates up to 1,000 random runs on the fake cluster. Compares every number in the run report and the period report
+/// with an independent calculation from the true states.
 struct ReportFiguresTests {
     private static let blocks = TestThoroughness.cases(2, of: 10)
     private static let count =
@@ -44,7 +44,7 @@ struct ReportFiguresTests {
             below += report.totals.secondsBelowBudget
             unseen += report.totals.secondsUnobserved
         }
-        // Nights in which nothing happened would prove nothing.
+        // The comparison proves nothing unless the runs had downtime, time below a PDB, and unobserved time.
         #expect(down > 0 && below > 0 && unseen > 0)
     }
 
@@ -52,7 +52,7 @@ struct ReportFiguresTests {
         let found = try numbers(in: report)
         let wrong = Set(found.keys).union(expected.keys).sorted().filter { path in
             guard let one = found[path], let other = expected[path] else { return true }
-            // Lengths are cut to the millisecond.
+            // Durations are truncated to milliseconds.
             return abs(one - other) > 0.001_001
         }
         let texts = wrong.prefix(12).map { "\($0): \(text(found[$0])), and not \(text(expected[$0]))" }
@@ -63,7 +63,7 @@ struct ReportFiguresTests {
 }
 
 extension PeriodReport {
-    /// They have thousands of moments, and no figures.
+    /// The report without its readiness charts, which have thousands of points and no figures to compare.
     fileprivate var withoutCharts: PeriodReport {
         var report = self
         for place in workloads.indices { report.workloads[place].readiness = nil }
@@ -71,7 +71,7 @@ extension PeriodReport {
     }
 }
 
-/// The numbers of a report's JSON by their path, in which a thing's name stands for its place.
+/// Returns all numbers in a report's JSON by path. In a path, an array element's name replaces its index.
 private func numbers(in report: some Encodable) throws -> [String: Double] {
     let json = try FakeAPIJSONValue(parsing: Array(JSONEncoder().encode(report)))
     var numbers: [String: Double] = [:]
@@ -82,7 +82,7 @@ private func numbers(in report: some Encodable) throws -> [String: Double] {
         case .array(let elements):
             for (index, element) in elements.enumerated() { walk(element, path + [name(of: element) ?? "\(index)"]) }
         case .object(let object):
-            // Drawings, what only says which wave it was, and the part of the totals that is older than the run.
+            // Skip chart data, wave numbers, and the part of the totals from before the run.
             let others = ["spending", "spans", "waves", "wave"] + (path.isEmpty ? ["before"] : [])
             for member in object.members where !others.contains(member.key) || path == ["totals"] {
                 walk(member.value, path + [member.key])

@@ -5,12 +5,12 @@ import Simulation
 
 @testable import Execution
 
-/// What a run and a watcher write down of a practice cluster, and beside it what was so and who looked when.
+/// Records what a run and a health watcher saw of a fake cluster, when they were watching, and the true states.
 struct SimulationRecording {
     private(set) var states: [TrueClusterState] = []
-    /// What the run saw.
+    /// The health samples that the run recorded.
     private(set) var samples: [RunHealthSample] = []
-    /// When the run looked.
+    /// The periods in which the run watched the cluster.
     private(set) var runWatchPeriods: [Interval] = []
     private(set) var watcher: RandomlyKilledWatcher
 
@@ -19,7 +19,7 @@ struct SimulationRecording {
 
     init(seed: UInt64) { watcher = RandomlyKilledWatcher(seed: seed) }
 
-    /// Whoever can look at the cluster does.
+    /// Records the true state, and shows the snapshot to the watcher and, if it is active, to the run.
     mutating func record(at cluster: FakeKubernetes, _ view: Cluster, runIsThere: Bool) {
         states.append(TrueClusterState(at: cluster))
         watcher.observe(at: view, now: cluster.now)
@@ -28,13 +28,13 @@ struct SimulationRecording {
         runWatchStart = runWatchStart ?? cluster.now
     }
 
-    /// The run loses sight of the cluster.
+    /// Records that the run has lost its watch.
     mutating func loseWatch(at now: Instant) {
         samples += meter.beginGap(at: now)
         endWatchPeriod(at: now)
     }
 
-    /// The run's process is gone, and what it saw since it last wrote something.
+    /// Records the death of the run's process. Its observation ends at the time of its last write.
     mutating func die(lastEvent: Instant?) {
         if let last = [lastEvent, samples.last?.at].compactMap(\.self).max() { endWatchPeriod(at: last) }
         meter = HealthSampler(after: samples)
@@ -48,7 +48,7 @@ struct SimulationRecording {
     }
 }
 
-/// The cluster at a moment, counted from its objects.
+/// The true state of the cluster at one time, counted from its objects.
 struct TrueClusterState {
     struct HealthyAndWanted: Equatable {
         var healthy: Int
@@ -57,11 +57,11 @@ struct TrueClusterState {
 
     var at: Instant
     var apps: [String: HealthyAndWanted] = [:]
-    /// By the app of the same name.
+    /// The healthy and required pods of each PDB. A PDB has the name of its app.
     var budgets: [String: HealthyAndWanted] = [:]
     /// Whether each node is Ready.
     var nodes: [String: Bool] = [:]
-    /// Nodes on which no pod may start.
+    /// The names of the cordoned nodes.
     var cordoned: Set<String> = []
 
     init(at cluster: FakeKubernetes) {

@@ -1,10 +1,10 @@
-/// A stretch of time in which nothing changes.
+/// A period of time in which nothing changes.
 struct TimeSlice {
     var from: Int64
     var to: Int64
     var isSeenByRun: Bool
     var isSeenByWatcher: Bool
-    /// What the newest look found.
+    /// The true state of the cluster during this slice.
     var state: TrueClusterState
     /// Nodes that are out of service.
     var out: Set<String> = []
@@ -13,29 +13,29 @@ struct TimeSlice {
     var isObserved: Bool { isSeenByRun || isSeenByWatcher }
 }
 
-/// What a thing is in a slice.
+/// The availability of a workload or node in one slice.
 enum SliceAvailability {
-    /// Nobody has ever seen it.
+    /// The workload or node has not been observed yet.
     case unknown
     case unobserved, up, down
 }
 
-/// What a thing went through, added up slice by slice, in milliseconds.
+/// The availability totals of a workload or node, summed over slices, in milliseconds.
 struct AvailabilitySums {
     var observed: Int64 = 0
     var unobserved: Int64 = 0
-    /// Time in which the thing may have been there.
+    /// The time in which the workload or node may have existed.
     var possible: Int64 = 0
     var down: Int64 = 0
     var downPlanned: Int64 = 0
     var below: Int64 = 0
     var belowPlanned: Int64 = 0
-    /// Of each outage its length in the time in question, how much of that was planned, and how long it was in all if it ended
-    /// then.
+    /// For each outage: its length within the period, the planned part of that, and its full length if it ended in the
+    /// period.
     var outages: [(length: Int64, planned: Int64, repair: Int64?)] = []
-    /// From one outage's begin to the next one's.
+    /// The times between the starts of consecutive outages.
     var distances: [Int64] = []
-    /// From when it was last seen up to when it was first seen down.
+    /// The detection delay of each outage: from the last time seen up to the first time seen down.
     var delays: [Int64] = []
 
     init() {}
@@ -51,7 +51,8 @@ struct AvailabilitySums {
         var (lastUp, lastBegin): (Int64?, Int64?) = (nil, nil)
         possible = end - start
         var (outage, belowBudget) = (DisruptionTracker(maintenance), DisruptionTracker(maintenance))
-        // The outage that goes on, wherever it began: how long it was so far, up to when, and its place among those counted.
+        // The current outage, which may have started before the period: its length so far, its last time, and its index
+        // in `outages`.
         var (whole, lastDown, outageIndex): (Int64, Int64, Int?) = (0, 0, nil)
         for slice in slices {
             let availability = availability(slice)
@@ -87,7 +88,8 @@ struct AvailabilitySums {
         downPlanned = outages.reduce(0) { $0 + $1.planned }
     }
 
-    /// Something that lasts over several slices, and is planned up to the end of the maintenance in which it began.
+    /// Tracks a disruption over several slices. The disruption counts as planned until the end of the maintenance in
+    /// which it began.
     private struct DisruptionTracker {
         private let maintenance: [(from: Int64, to: Int64)]
         private var isActive = false
@@ -157,7 +159,7 @@ func seconds(_ milliseconds: Int64) -> Double { Double(milliseconds) / 1000 }
 
 func share(_ part: Int64, of whole: Int64) -> Double? { whole > 0 ? Double(part) / Double(whole) : nil }
 
-/// In seconds; nil of nothing.
+/// Returns the mean in seconds. Nil if `lengths` is empty.
 func mean(_ lengths: [Int64]) -> Double? {
     lengths.isEmpty ? nil : seconds(lengths.reduce(0, +)) / Double(lengths.count)
 }

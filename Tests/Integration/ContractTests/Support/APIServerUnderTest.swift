@@ -5,16 +5,16 @@ import Kubernetes
 import Simulation
 import Testing
 
-/// The API server that the contract is held against: the practice cluster's, or a real control plane's.
+/// A client for the API server under test, which is either the fake one or a real control plane.
 struct APIServerUnderTest: Sendable {
     @TaskLocal static var current: APIServerUnderTest?
 
     let config: Kubeconfig
-    /// Somebody who is known and may do nothing; nil where the server knows no such person.
+    /// The kubeconfig of an authenticated user without any rights. Nil if the server has no such user.
     let unprivileged: Kubeconfig?
     let isReal: Bool
     private let http: HTTPClient
-    /// `policy/v1` or `policy/v1beta1`.
+    /// The API version of PDBs: `policy/v1` or `policy/v1beta1`.
     private(set) var policy = "policy/v1"
     private(set) var version = Version(major: 1, minor: 36)
 
@@ -49,7 +49,7 @@ struct APIServerUnderTest: Sendable {
 
     struct APIResponse: Sendable {
         var status: Int
-        /// By name in lower case.
+        /// The headers, by lowercase name.
         var headers: [String: String]
         var bytes: [UInt8]
 
@@ -58,7 +58,7 @@ struct APIServerUnderTest: Sendable {
         var reason: String? { json["reason"]?.string }
     }
 
-    /// - Parameter token: nil for the administrator's, empty for none.
+    /// - Parameter token: nil to use the administrator's token, empty to send none.
     func send(
         _ method: String,
         _ path: String,
@@ -88,15 +88,15 @@ struct APIServerUnderTest: Sendable {
         return HTTPRequest(method, config.server + path, headers: headers, body: body, timeout: limit)
     }
 
-    /// Patches by a merge unless said otherwise.
+    /// Sends a patch. The default format is a JSON merge patch.
     @discardableResult
     func patch(_ path: String, _ change: FakeAPIJSONValue, _ format: PatchFormat = .merge) async throws -> APIResponse {
         try await send("PATCH", path, change, type: format.rawValue)
     }
 
-    /// The events of a watch until `take` answers false, or the server ends it.
+    /// Passes each watch event to `take`, until `take` returns false or the server ends the watch.
     ///
-    /// - Returns: the status.
+    /// - Returns: the HTTP status.
     @discardableResult
     func watch(_ path: String, _ take: (FakeAPIJSONValue) throws -> Bool) async throws -> Int {
         try await http.stream(message("GET", path, nil, "", nil, limit: .seconds(120))) { head, body in
@@ -105,7 +105,7 @@ struct APIServerUnderTest: Sendable {
         }
     }
 
-    /// The first events of a watch, or all until the server ends it after its seconds.
+    /// Returns the first `count` events of a watch, or all events until it times out after `seconds`.
     func events(
         _ path: String,
         from version: String?,
@@ -123,9 +123,9 @@ struct APIServerUnderTest: Sendable {
         return events
     }
 
-    /// Waits, by a list and a watch, until the objects are as wanted.
+    /// Lists and watches the objects until `isDone` returns true.
     ///
-    /// - Returns: the objects then.
+    /// - Returns: the objects at that time.
     @discardableResult
     func until(
         _ what: String,
@@ -159,11 +159,11 @@ struct APIServerUnderTest: Sendable {
 
     // MARK: Objects
 
-    /// Makes an object, and answers it as the server has it.
+    /// Creates an object and returns it as the server stored it.
     @discardableResult
     func create(_ path: String, _ object: FakeAPIJSONValue) async throws -> FakeAPIJSONValue {
         var answer = try await send("POST", path, object)
-        // The server's own picture of a new namespace lags behind what it has said of it.
+        // Retry, because the server's cache may not know a new namespace yet.
         for _ in 0..<10 where answer.status == 500 && answer.reason == "ServerTimeout" {
             try await ContinuousClock().sleep(for: .seconds(1))
             answer = try await send("POST", path, object)
@@ -172,12 +172,13 @@ struct APIServerUnderTest: Sendable {
         return answer.json
     }
 
-    /// Works in a namespace of its own.
+    /// Runs `body` in a new namespace, and deletes the namespace afterwards.
     func withNamespace(_ body: (String) async throws -> Void) async throws {
         let name = "contract-\(UUID().uuidString.prefix(8).lowercased())"
         try await create("/api/v1/namespaces", ["metadata": ["name": .string(name)]])
         if isReal {
-            // Pods are refused until their namespace's account is there, and before 1.24 its token's Secret.
+            // Pods are rejected until the namespace has its ServiceAccount and, before Kubernetes 1.24, its token
+            // Secret.
             try await until("the account", "/api/v1/namespaces/\(name)/serviceaccounts") { accounts in
                 accounts.contains { version.minor >= 24 || $0["secrets"]?.array?.isEmpty == false }
             }
@@ -185,7 +186,7 @@ struct APIServerUnderTest: Sendable {
         try await cleaningUp(["/api/v1/namespaces/\(name)"]) { try await body(name) }
     }
 
-    /// Nodes that no machine stands behind, for as long as `body` runs.
+    /// Creates Node objects without machines, and deletes them after `body`.
     func withNodes(_ nodes: [FakeAPIJSONValue], _ body: ([FakeAPIJSONValue]) async throws -> Void) async throws {
         try await cleaningUp(nodes.map { "/api/v1/nodes/\($0.name)" }) {
             var made: [FakeAPIJSONValue] = []
@@ -202,13 +203,13 @@ struct APIServerUnderTest: Sendable {
     }
 }
 
-/// Works in a namespace of its own when it is the case's turn.
+/// Waits for a free test slot, and runs `body` in a new namespace.
 func inNamespace(_ body: (APIServerUnderTest, String) async throws -> Void) async throws {
     let server = try APIServerUnderTest.required()
     try await TestConcurrencyLimiter.shared.take { try await server.withNamespace { try await body(server, $0) } }
 }
 
-/// Works on a node of its own when it is the case's turn; `body` gets its path and the node as it was made.
+/// Waits for a free test slot, creates a node, and calls `body` with its path and the created object.
 func onNode(
     _ node: (String) -> FakeAPIJSONValue = { ManifestBuilder.node($0) },
     _ body: (APIServerUnderTest, String, FakeAPIJSONValue) async throws -> Void

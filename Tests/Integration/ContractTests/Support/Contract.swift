@@ -6,11 +6,11 @@ import Testing
 
 @testable import Kubernetes
 
-/// Everything that Evenkeel relies on in a Kubernetes API, held against two servers by the same tests: the practice
-/// cluster, and in `make conformance` a real control plane. Where they differ, the practice cluster is wrong.
+/// Tests all Kubernetes API behavior that Evenkeel relies on. The same tests run against the fake cluster and, in `make
+/// conformance`, a real control plane. If they differ, the fake cluster is wrong.
 @Suite(.served, .counted, .timeLimit(.minutes(10))) enum Contract {}
 
-/// Serves while the suite runs.
+/// A trait that provides an API server while the suite runs: the lab if `EVENKEEL_LAB` is set, or else a fake one.
 struct APIServerTrait: SuiteTrait, TestScoping {
     @concurrent func provideScope(
         for test: Test,
@@ -49,7 +49,7 @@ struct APIServerTrait: SuiteTrait, TestScoping {
     }
 }
 
-/// Counts the cases that the server was held to, where a test with arguments has one for each.
+/// A trait that counts the test cases. A parameterized test counts once for each argument.
 struct CaseCountingTrait: SuiteTrait, TestTrait, TestScoping {
     static let count = Mutex(0)
 
@@ -80,7 +80,7 @@ extension Kubeconfig {
 }
 
 extension FakeKubernetes {
-    /// The machines of the real control plane's lab, in practice.
+    /// Returns a fake cluster with the same nodes as the real lab.
     fileprivate static func contract() -> FakeKubernetes {
         var options = FakeKubernetesOptions()
         options.controllerDelay = .milliseconds(5) ... .milliseconds(20)
@@ -114,7 +114,7 @@ extension FakeKubernetes {
     }
 }
 
-/// Lets so many cases work at once that none waits in vain for a busy machine.
+/// Limits how many test cases run at once, so that none times out on a busy machine.
 actor TestConcurrencyLimiter {
     static let shared = TestConcurrencyLimiter()
 

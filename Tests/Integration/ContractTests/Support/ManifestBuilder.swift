@@ -1,6 +1,6 @@
 import Simulation
 
-/// Objects as the tests make them; pods and budgets are those of `app` unless said otherwise.
+/// Builds Kubernetes objects for tests. By default, pods and PDBs belong to the app named `app`.
 enum ManifestBuilder {
     static func spec(
         _ extra: FakeAPIJSONValue = [:],
@@ -11,7 +11,7 @@ enum ManifestBuilder {
         if requests.object?.isEmpty == false { container["resources"] = ["requests": requests] }
         if !ports.isEmpty { container["ports"] = .array(ports) }
         var spec: FakeAPIJSONValue = ["terminationGracePeriodSeconds": 1, "containers": [container]]
-        // A real machine; other tests' nodes, which have no such label, come and go.
+        // Select the lab's permanent nodes. The temporary nodes of other tests do not have this label.
         spec["nodeSelector"] = ["kubernetes.io/os": "linux"]
         return spec.with(extra)
     }
@@ -25,7 +25,7 @@ enum ManifestBuilder {
         return ["metadata": ["name": .string(name), "labels": all], "spec": spec]
     }
 
-    /// A workload of any kind; nil pods for as many as the kind makes by itself.
+    /// Returns a workload of the kind `plural`. If `pods` is nil, the replica count is not set.
     static func workload(
         _ plural: String,
         _ pods: Int?,
@@ -110,7 +110,7 @@ extension APIServerUnderTest {
         return try await send("DELETE", path, options).status
     }
 
-    /// Waits until so many pods are ready, and answers them.
+    /// Waits until `count` pods are ready, and returns them.
     @discardableResult
     func ready(_ count: Int, in namespace: String) async throws -> [FakeAPIJSONValue] {
         try await until("\(count) ready pods", path(namespace, "pods") + "?labelSelector=app%3Dapp") {
@@ -118,7 +118,7 @@ extension APIServerUnderTest {
         }.filter(\.isReady)
     }
 
-    /// Makes a workload, and answers its pods when they are ready.
+    /// Creates a workload, and returns its pods once they are ready.
     @discardableResult
     func run(
         _ plural: String,
@@ -130,7 +130,7 @@ extension APIServerUnderTest {
         return try await ready(pods, in: namespace)
     }
 
-    /// Makes a budget, and waits until it is counted.
+    /// Creates a PDB, and waits until its status allows `allows` disruptions.
     func protect(_ namespace: String, _ rule: FakeAPIJSONValue, name: String = "app", allows: Int) async throws {
         let path = path(namespace, "poddisruptionbudgets")
         try await create(path, ManifestBuilder.budget(rule, name: name))
@@ -141,15 +141,15 @@ extension APIServerUnderTest {
 }
 
 extension FakeAPIJSONValue {
-    /// With the members of another object, which win.
+    /// Returns this object merged with `others`, whose members take precedence.
     func with(_ others: FakeAPIJSONValue) -> FakeAPIJSONValue {
         (others.object?.members ?? []).reduce(into: self) { $0[$1.key] = $1.value }
     }
 
-    /// Whether the controller has seen the budget as it is.
+    /// True if the controller has seen the current generation of the PDB.
     var isCounted: Bool { self["status", "observedGeneration"] == self["metadata", "generation"] }
 
-    /// A number in a budget's status.
+    /// Returns an integer field of a PDB's status.
     func counted(_ what: String) -> Int? { self["status", what]?.integer }
 
     var taints: [String] { self["spec", "taints"]?.array?.compactMap { $0["key"]?.string } ?? [] }

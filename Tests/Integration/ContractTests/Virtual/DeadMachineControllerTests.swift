@@ -7,7 +7,7 @@ import Support
 import Synchronization
 import Testing
 
-/// Machines that die where nobody sits at a keyboard, in virtual time.
+/// Tests the unattended handling of dead machines, in virtual time.
 struct DeadMachineControllerTests {
     private final class FakeDeadMachineEnvironment: DeadMachineActions, WallClock {
         struct State {
@@ -16,12 +16,12 @@ struct DeadMachineControllerTests {
             var notifications: [String] = []
             var record: String?
             var isHookDown = false
-            /// The process dies while it frees a node.
+            /// True to simulate that the process dies while it frees a node.
             var dies = false
         }
 
         let state: Mutex<State>
-        /// These machines run, whatever their kubelets do.
+        /// The machines that are powered on, whether their kubelets report or not.
         let running: Set<String>
 
         init(_ cluster: FakeKubernetes, running: Set<String> = []) {
@@ -63,14 +63,14 @@ struct DeadMachineControllerTests {
             return "\(node) is off"
         }
 
-        /// Cuts machines off, and looks twice a minute for so long.
+        /// Makes the `dead` nodes unreachable, and runs the controller every 30 seconds for `duration`.
         func simulate(perDay: Int = 1, dead: [String] = [], lock: String? = nil, for duration: Duration) async throws {
             var limits = DeadMachineSettings(offCheck: "is-off")
             limits.perDay = perDay
             for node in dead { state.withLock { $0.cluster.setReachable(node: node, false) } }
             let end = now + duration
             while now < end {
-                // Each look could be that of another process.
+                // Use a new controller for each check, as after a process restart.
                 var machines = DeadMachineController(limits, self, time: self)
                 try await machines.reconcile(at: state.withLock { $0.cluster.directSnapshot() }, lockHolder: lock)
                 try await sleep(until: now + .seconds(30))
@@ -80,7 +80,7 @@ struct DeadMachineControllerTests {
 
     private static func cluster() -> FakeKubernetes {
         var cluster = FakeKubernetes.fiveNodeCluster(with: [.deployment("shop", "web", replicas: 10)])
-        // Each kubelet has reported once.
+        // Advance until each kubelet has reported once.
         cluster.advance(to: cluster.now + .seconds(600))
         return cluster
     }
@@ -99,7 +99,7 @@ struct DeadMachineControllerTests {
         #expect(site.freed == ["n4", "n5"])
     }
 
-    /// A site with three members of Kafka, and their nodes.
+    /// Returns an environment with three Kafka pods, and the nodes of these pods.
     private static func siteWithKafka() throws -> (FakeDeadMachineEnvironment, homes: [String]) {
         var cluster = Self.cluster()
         cluster.create(.statefulSet("data", "kafka", replicas: 3))

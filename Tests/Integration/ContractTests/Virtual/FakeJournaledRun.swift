@@ -3,24 +3,24 @@ import Execution
 import Planning
 import Rollout
 
-/// The cluster's last run: its plan and its journal.
+/// The last run in the simulation, with its plan and journal.
 struct FakeJournaledRun {
     let id: String
     let entry: String
-    /// See ``SiteEntry/playbook``.
+    /// The playbook revision that the run was planned with.
     let playbook: Int
     let outline: RunSpec
-    /// What its last process was started with.
+    /// The start conditions of the run's last process.
     var terms = RunStartConditions()
     var window: SimulatedMaintenanceWindow?
     private(set) var events: [RecordedEvent] = []
-    /// The state after `events`, as a reader of the journal has it.
+    /// The state that results from replaying `events`.
     private(set) var rollout: RunStateMachine
-    /// The state folder has its journal. Otherwise `events` are those of the cluster's copy.
+    /// True if the state folder has the journal. Otherwise `events` come from the copy in the cluster.
     var isLocal = true
     private var lastSummary: (isAtWork: Bool, summary: RunSummary)?
 
-    /// The first node is the canary, and the others go in pairs.
+    /// Plans the first node as the canary wave, and the others in waves of two.
     init(id: String, of entry: SimulatedMaintenanceEntry, nodes: [String], _ traits: MaintenanceSimulationOptions) {
         let pairs = stride(from: 1, to: nodes.count, by: 2).map { Array(nodes[$0...].prefix(2)) }
         var outline = RunSpec(
@@ -58,7 +58,8 @@ struct FakeJournaledRun {
         return summary
     }
 
-    /// Only what the real digest keeps in the cluster is left. A halt for a lost API has never arrived there.
+    /// Simulates the loss of the state folder: only the checkpoint in the cluster remains. A halt for an unreachable
+    /// API was never saved there.
     mutating func loseJournal() {
         guard isLocal else { return }
         var (digest, state) = (RunCheckpoint(), RunStateMachine(outline))
@@ -77,13 +78,14 @@ struct FakeJournaledRun {
     }
 }
 
-/// A process at work on the run. The real ``Rollout`` makes its decisions.
+/// A simulated process that executes the run. The real `RunStateMachine` makes its decisions.
 struct FakeRunProcess {
     var rollout: RunStateMachine
     var worker: MaintenanceRuleChecker.RunProcessInfo
-    /// How far its own time is ahead of the site's. It reads the clock only at its start.
+    /// How far the process's time is ahead of the simulation's monotonic time. The process reads the clock only at its
+    /// start.
     let clockOffset: Duration
-    /// What it has asked for, and when that ends.
+    /// The effects in progress, each with its end time.
     var pending: [(end: Instant, effect: RunEffect)] = []
     var wake: Instant?
 

@@ -3,7 +3,7 @@ import ClusterModel
 @testable import Simulation
 
 extension FakeKubernetes {
-    /// The cluster as a run sees it, read from the objects themselves: a thousand campaigns have no time for JSON.
+    /// Returns a snapshot built directly from the stored objects. Serializing JSON would be too slow for 1,000 runs.
     func directSnapshot() -> Cluster {
         let workloads = [ResourceKind.deployment, .statefulSet].flatMap { kind in
             objects(kind).map { entry in
@@ -21,7 +21,7 @@ extension FakeKubernetes {
         )
     }
 
-    /// A request as a client makes it, answered at once; a patch is a merge patch.
+    /// Handles an API request synchronously. A PATCH is a JSON merge patch.
     @discardableResult
     mutating func send(_ method: String, _ target: String, _ json: FakeAPIJSONValue = [:]) -> FakeAPIResponse {
         let type = method == "PATCH" ? "application/merge-patch+json" : "application/json"
@@ -29,7 +29,7 @@ extension FakeKubernetes {
         return handle(request, now: now)
     }
 
-    /// Five big nodes on a Monday, with these objects at rest on them.
+    /// Returns a cluster of five large nodes with these objects in a steady state. Its clock starts on a Monday.
     static func fiveNodeCluster(with objects: [FakeAPIObject]) -> FakeKubernetes {
         var cluster = FakeKubernetes(seed: 1, startingAt: Instant(milliseconds: 1_795_392_000_000))
         for number in 1...5 { cluster.create(.node(name: "n\(number)", zone: "a", cpu: "8", memory: "32Gi")) }
@@ -98,10 +98,10 @@ extension FakeKubernetes {
 
 extension FakeAPIJSONValue {
     var app: String { self["metadata", "labels", "app.kubernetes.io/name"]?.string ?? "" }
-    /// Of a budget.
+    /// The app that this PDB selects.
     var selectedApp: String? { self["spec", "selector", "matchLabels", "app.kubernetes.io/name"]?.string }
 
-    /// A budget's rule: whether it is a minimum, and its value as `2` or `25%`.
+    /// The rule of this PDB: whether it is `minAvailable`, and its value, such as `2` or `25%`.
     var rule: (isMinimum: Bool, value: String)? {
         func text(_ key: String) -> String? {
             self["spec", key].flatMap { value in value.string ?? value.integer.map { "\($0)" } }

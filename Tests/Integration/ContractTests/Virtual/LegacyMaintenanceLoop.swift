@@ -5,13 +5,13 @@ import RemoteAgent
 import Rollout
 import Support
 
-/// The loop of `evenkeel maintain` as it was before runs carried their terms, with all its faults. It is the judge's own
-/// test: a judge that finds nothing here proves nothing of the present loop.
+/// An old version of the `evenkeel maintain` loop, with its known bugs. It tests `MaintenanceRuleChecker`: a checker
+/// that misses these bugs would prove nothing about the current loop.
 struct LegacyMaintenanceLoop {
     private enum LastRunState { case over, atWork, died, paused, waits }
 
     private let tool: SimulatedMaintenanceActions
-    /// It read the clock once, and counted on from there.
+    /// The old loop read the clock only at its start, and missed later clock changes.
     private let shiftAtStart: Duration
     private var record: MaintenanceRecord
 
@@ -76,7 +76,8 @@ struct LegacyMaintenanceLoop {
         return entries.compactMap { $0.schedule.nextOpening(after: now) }.min() ?? now + .seconds(3600)
     }
 
-    /// It knew a run by one word of `evenkeel status`. Without a journal, it resumed whatever lay in the cluster.
+    /// The old loop classified a run by one word of `evenkeel status`. Without a journal, it resumed any run that was
+    /// stored in the cluster.
     private func lastRun() async throws -> LastRunState {
         let (run, isAtWork) = try tool.call { ($0.run, $0.process != nil) }
         guard let run, !run.isOver else { return .over }
@@ -89,7 +90,7 @@ struct LegacyMaintenanceLoop {
         return reason == "interrupted" ? .paused : .waits
     }
 
-    /// It gave `--window` only to `run`.
+    /// The old loop passed `--window` to `run`, but not to `resume`.
     private func resume() async throws {
         try await tool.execute(.init(aim: .resume, terms: RunStartConditions(), window: nil))
     }
@@ -107,7 +108,8 @@ struct LegacyMaintenanceLoop {
         try saveRecord()
     }
 
-    /// It knew no outcomes. In its favour, a window that it has noted as done counts as having a delivered one.
+    /// The old loop had no window outcomes. To be fair to it, each finished window counts as having a delivered
+    /// outcome.
     private mutating func finish(_ entry: ScheduledMaintenanceSettings, _ closing: Instant) throws {
         (record.done[entry.name], record.maintainedNodes) = (closing, nil)
         try saveRecord()
@@ -125,7 +127,7 @@ struct LegacyMaintenanceLoop {
         }
     }
 
-    /// What was sent counted as told, whether it arrived or not.
+    /// The old loop treated a notification as delivered even if the hook failed.
     private mutating func notify(_ texts: [String], of entry: ScheduledMaintenanceSettings) async throws {
         for text in texts where record.sentNotifications[entry.name]?.contains(text) != true {
             _ = await tool.deliver(PendingHookNotification(event: "blocked", at: now, text: text), to: "pager")
@@ -134,6 +136,6 @@ struct LegacyMaintenanceLoop {
         try saveRecord()
     }
 
-    /// The record lay only in the state folder.
+    /// The old loop saved its record only in the state folder.
     private func saveRecord() throws { try tool.call { $0.folderRecord = record } }
 }

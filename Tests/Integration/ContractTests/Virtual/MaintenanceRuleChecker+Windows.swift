@@ -1,7 +1,7 @@
 import ClusterModel
 import Execution
 
-/// What the judge knows of windows, their outcomes and the patches in them.
+/// The rule checker's record of maintenance windows, their outcomes and the nodes patched in them.
 struct MaintenanceWindowHistory {
     struct WindowKey: Hashable {
         var entry: String
@@ -13,25 +13,27 @@ struct MaintenanceWindowHistory {
         var node: String
     }
 
-    /// The outcomes that were recorded for good, in their order.
+    /// The outcomes that were saved durably, in order.
     fileprivate(set) var outcomes: [MaintenanceWindowOutcome] = []
     fileprivate var known: Set<MaintenanceWindowOutcome> = []
     fileprivate var ended: Set<WindowKey> = []
     var undelivered: [MaintenanceWindowOutcome: Bool] = [:]
-    /// By entry: the windows that open after this time of the clock are still to be judged.
+    /// For each entry, a wall clock time. Windows that open after it are not checked yet.
     fileprivate var checkedUntil: [String: Instant] = [:]
-    /// Windows that close in these times of the clock may come twice.
+    /// Wall clock ranges in which a window may close twice, because of an edit or a clock change.
     fileprivate var repeated: [Range<Instant>] = []
-    /// By entry and node: since when it has needed the maintenance.
+    /// The time since which each node has needed maintenance, by entry and node.
     fileprivate var needs: [String: [String: Instant]] = [:]
     var patchedNodes: Set<NodePatchInWindow> = []
-    /// The last moments at which a process was at work, the API or a mirror was away, and anything else was wrong.
+    /// The last time at which a run was active. The next two are the last times at which the API and the package mirror
+    /// were down.
     var busyUntil = Instant(milliseconds: 0)
     var apiDownUntil = Instant(milliseconds: 0)
     var mirrorDownUntil = Instant(milliseconds: 0)
     fileprivate var disturbedUntil = Instant(milliseconds: 0)
 
-    /// Windows were edited, or the clock was set back. They count again once the service has seen them.
+    /// Call when windows were edited or the clock was set back. Their checks resume once the service has read the
+    /// settings again.
     mutating func forget(_ entries: [String], from start: Instant, to end: Instant) {
         for entry in entries { checkedUntil[entry] = nil }
         repeated.append(start..<end + .hours(4))
@@ -41,7 +43,7 @@ struct MaintenanceWindowHistory {
 extension MaintenanceRuleChecker {
     mutating func noteDisturbance() { windows.disturbedUntil = now }
 
-    /// A pod has ended with a record that the API had not taken.
+    /// Call when a pod ends before its record was saved in the cluster.
     mutating func noteLostRecord() { windows.patchedNodes = [] }
 
     mutating func notePatch(of entry: String, for nodes: [String]) {
@@ -60,7 +62,7 @@ extension MaintenanceRuleChecker {
         if !windows.patchedNodes.insert(turn).inserted { report(.progress, "\(node) is patched twice in one window") }
     }
 
-    /// - Parameter outcomes: those of a record that outlives the service and its pod.
+    /// - Parameter outcomes: the outcomes in a record that survives a restart of the service and its pod.
     mutating func noteRecorded(_ outcomes: [MaintenanceWindowOutcome]) {
         guard outcomes.last != windows.outcomes.last else { return }
         for outcome in outcomes.reversed().prefix(while: { !windows.known.contains($0) }).reversed() {
@@ -83,7 +85,8 @@ extension MaintenanceRuleChecker {
         windows.needs[entry.name, default: [:]].filter { $0.value + clockShift < opening }.keys.sorted()
     }
 
-    /// After a look in which nothing has changed and the API has answered, all windows that had closed must have an outcome.
+    /// Call after each check of the service. If nothing changed and the API was up during the check, every closed
+    /// window must have an outcome.
     mutating func noteCheck(since start: Instant, couldReadSettings: Bool) {
         guard start > changedAt, start > windows.apiDownUntil else { return }
         for entry in entries {
@@ -103,7 +106,7 @@ extension MaintenanceRuleChecker {
         if !windows.ended.contains(.init(entry: entry.name, closing: span.closing)) {
             report(.outcome, "the window of \(entry.name) that closed at \(span.closing) has no outcome")
         }
-        // The pause after a failure may last ten minutes.
+        // Allow 15 minutes after a disturbance, because the backoff after a failure can last 10 minutes.
         guard windows.disturbedUntil + clockShift + .minutes(15) < span.opening, !entry.isPaused, !entry.choosesNothing,
             entry.skippedDays.isEmpty, !windows.repeated.contains(where: { $0.contains(span.closing) })
         else { return }
@@ -119,7 +122,7 @@ extension MaintenanceRuleChecker {
         report(.progress, "the quiet window of \(entry.name) that closed at \(span.closing) has not patched \(node)")
     }
 
-    /// - Parameter hasHooks: the hook was up at the end.
+    /// - Parameter hasHooks: true if the hook was reachable at the end.
     mutating func noteEndOfTime(hasHooks: Bool) {
         guard hasHooks else { return }
         for outcome in windows.outcomes where windows.undelivered[outcome] == true {

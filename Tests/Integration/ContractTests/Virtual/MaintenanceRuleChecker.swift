@@ -2,61 +2,64 @@ import ClusterModel
 import Execution
 import Rollout
 
-/// Judges unattended maintenance by what happens at the site. It never asks the code under test what it has meant.
+/// Checks the rules of unattended maintenance. Uses only what happens in the simulation, never the state of the code
+/// under test.
 struct MaintenanceRuleChecker {
     enum MaintenanceRule: CaseIterable {
         /// No work begins outside an allowed window. Nodes that are out of service may be finished.
         case window
-        /// No work begins after a person or a gate has said stop.
+        /// No work begins after the user or a gate has stopped the run.
         case stop
-        /// No node is out of service without a process at work or a delivered notice.
+        /// No node is out of service unless a run is active or a notification was delivered.
         case notice
-        /// Every window has one outcome, which is true and is delivered.
+        /// Every window has exactly one outcome, which is correct and is delivered.
         case outcome
-        /// A quiet window patches every node that it has time for, and no window patches a node twice.
+        /// An undisturbed window patches every node that it has time for, and no window patches a node twice.
         case progress
     }
 
     struct Violation: CustomStringConvertible {
         var rule: MaintenanceRule
-        /// By the time that passes.
+        /// The time of the violation, in monotonic time.
         var at: Instant
         var description: String
     }
 
-    /// A run's process.
+    /// The process that executes a run.
     struct RunProcessInfo {
         var entry: String
         var startedAt: Instant
         var isByService: Bool
-        /// A service is there to stop it. Otherwise only the window that the run was given holds.
+        /// True if a service supervises the process and can stop it. Otherwise only the window from the run's start
+        /// applies.
         var isWatched: Bool
         var window: SimulatedMaintenanceWindow?
     }
 
     enum WorkKind { case preparation, cordon, step, stepWhileStopping }
 
-    /// How long the service may take to notice an edit or a set clock.
+    /// How long the service may take to notice a settings edit or a clock change.
     private static let maxReactionTime: Duration = .seconds(15)
-    /// How long a service that could tell of a node may take to do so.
+    /// How long the service may take to report an out-of-service node, while notifications are possible.
     private static let maxNotificationDelay: Duration = .minutes(3)
 
     let traits: MaintenanceSimulationOptions
     private(set) var violations: [Violation] = []
-    /// The time that passes. All moments here are in this time, but those of windows.
+    /// The monotonic time. All times in this type are monotonic, except those of windows.
     private(set) var now = SimulatedMaintenanceWindow.start
     private(set) var clockShift = Duration.zero
     private(set) var entries: [SimulatedMaintenanceEntry]
     private var areUsable = true
     /// When the settings or the clock were changed last.
     private(set) var changedAt = Instant(milliseconds: 0)
-    /// By entry: the window that the service's last process was meant to have.
+    /// For each entry, the window that applies to the last process that the service started.
     private var givenWindows: [String: SimulatedMaintenanceWindow] = [:]
     private var stop: (since: Instant, isOnlyInFolder: Bool)?
-    /// By entry: when the service last started a process, and the closing of a window that a person has ended.
+    /// For each entry, when the service last started a process. `restsUntil` has the closing time of a window that the
+    /// user has ended.
     private var startedAt: [String: Instant] = [:]
     private var restsUntil: [String: Instant] = [:]
-    /// The nodes that are out of service, each with how long nobody has been told; nil once somebody was.
+    /// The out-of-service nodes, each with how long it has been unreported. The value is nil after a notification.
     private var out: [String: Duration?] = [:]
     var windows = MaintenanceWindowHistory()
 
@@ -65,21 +68,21 @@ struct MaintenanceRuleChecker {
     }
 
     var wall: Instant { now + clockShift }
-    /// Only a person may continue the run.
+    /// True if only the user may continue the run.
     var isStopped: Bool { stop != nil }
 
     mutating func report(_ rule: MaintenanceRule, _ text: String) {
         violations.append(Violation(rule: rule, at: now, description: "\(rule): \(wall): \(text)"))
     }
 
-    /// Lets time pass in which the site was as the parameters say.
+    /// Advances the time. The parameters describe the state during that time.
     mutating func pass(to moment: Instant, troubles: Set<EnvironmentFault>, isServed: Bool, isAtWork: Bool) {
         let time = moment.since(now)
         now = moment
         if isAtWork { windows.busyUntil = now }
         if troubles.contains(.apiDown) { windows.apiDownUntil = now }
         if troubles.contains(.mirrorAway) { windows.mirrorDownUntil = now }
-        // These must keep no other node from its patch.
+        // These three faults must not keep the other nodes from being patched.
         let isDisturbed = !troubles.isSubset(of: [.mirrorAway, .stuckPackage, .hooksDown])
         if isDisturbed || stop != nil || !isAtWork && !out.isEmpty || !isServed && time > .minutes(1) {
             noteDisturbance()
@@ -115,7 +118,7 @@ struct MaintenanceRuleChecker {
 
     // MARK: Processes and their work
 
-    /// - Parameter window: nil where the process was given none, so that it should keep to that of its entry.
+    /// - Parameter window: the window of the process. Nil to use the window of its entry.
     mutating func noteStart(
         for name: String,
         in window: SimulatedMaintenanceWindow?,
@@ -138,18 +141,18 @@ struct MaintenanceRuleChecker {
         )
     }
 
-    /// A person has paused the run, a gate has closed, or a step has failed.
+    /// Call when the user pauses the run, a gate closes, or a step fails.
     mutating func noteStop(isOnlyInFolder: Bool) {
         stop = (stop?.since ?? now, isOnlyInFolder && stop?.isOnlyInFolder != false)
     }
 
-    /// No program can follow a pause that was lost with its pod before anything had read it.
+    /// Forgets a pause request that was lost with its pod before it was read. No program could obey it.
     mutating func noteLostPauseRequest() {
         if stop?.isOnlyInFolder == true { stop = nil }
         restsUntil = [:]
     }
 
-    /// A run that was aborted, or has finished in spite of a pause, is not followed by another in the same window.
+    /// Call when a run ends. If it was aborted, or finished despite a pause, no other run may start in the same window.
     mutating func noteEnd(of name: String, isAbortByPerson: Bool) {
         defer { stop = nil }
         guard stop != nil || isAbortByPerson, let span = givenWindows[name]?.span(at: wall),
@@ -167,13 +170,13 @@ struct MaintenanceRuleChecker {
         if let end = restsUntil[worker.entry], wall < end, worker.isByService {
             report(.stop, "\(work) on \(node) in a window that a person has ended")
         }
-        // A run that a person starts prepares its nodes ahead of the window.
+        // A run that the user starts may prepare its nodes before the window opens.
         if work == .preparation, !worker.isByService { return }
         if isOut, traits.onWindowClose == .finish || work != .step { return }
         if let reason = obstacle(for: worker, isOut: isOut) { report(.window, "\(work) on \(node), but \(reason)") }
     }
 
-    /// Why the worker may begin nothing now.
+    /// Returns why the process may not start any work now. Nil if it may.
     private func obstacle(for worker: RunProcessInfo, isOut: Bool) -> String? {
         let entry = entries.first { $0.name == worker.entry }
         let isWatched = worker.isWatched && !isOut

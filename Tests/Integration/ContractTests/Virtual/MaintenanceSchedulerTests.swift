@@ -3,7 +3,7 @@ import Execution
 import Rollout
 import Testing
 
-/// A site where nobody sits at a keyboard, one case at a time. The simulator's judge watches each of them.
+/// Tests unattended maintenance with scripted scenarios. `MaintenanceRuleChecker` also checks each scenario.
 struct MaintenanceSchedulerTests {
     private let nodes = SimulatedMaintenanceEnvironment.nodes
 
@@ -172,7 +172,7 @@ struct MaintenanceSchedulerTests {
         try site.launch(.init(aim: .run(SimulatedMaintenanceEntry(), nodes: nodes), terms: terms, window: .saturday))
         while let next = site.nextMoment {
             site.advance(to: next)
-            // Older releases recorded a signal as a person's pause.
+            // Older releases recorded a signal as a pause by the user.
             if site.process?.rollout.nodes["node-a"]?.stepsDone == 1 { site.askToStop(.signal) }
         }
         site.folderRecord = MaintenanceRecord()

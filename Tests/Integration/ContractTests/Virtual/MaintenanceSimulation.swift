@@ -2,7 +2,7 @@ import ClusterModel
 import Simulation
 import Synchronization
 
-/// Plays a site and its service in virtual time. The same site always gives the same result.
+/// Simulates the maintenance service and its environment in virtual time. The same input always gives the same result.
 final class MaintenanceSimulation: Sendable {
     let stage: VirtualTimeExecutor
     private let state: Mutex<SimulatedMaintenanceEnvironment>
@@ -17,8 +17,8 @@ final class MaintenanceSimulation: Sendable {
         try state.withLock { try body(&$0) }
     }
 
-    /// - Parameter serve: what a process of the service does until it is cancelled.
-    /// - Returns: the site at the end, with its judge.
+    /// - Parameter serve: the main loop of a service process, which runs until it is cancelled.
+    /// - Returns: the final state of the environment, including its rule checker.
     static func play(
         _ site: SimulatedMaintenanceEnvironment,
         for time: Duration,
@@ -40,7 +40,7 @@ final class MaintenanceSimulation: Sendable {
         }
     }
 
-    /// Does what systemd or a Deployment does.
+    /// Restarts the service whenever it ends, as systemd or a Deployment does.
     private func supervise(_ serve: @escaping @Sendable (SimulatedMaintenanceActions) async throws -> Void) async throws
     {
         while true {

@@ -1,25 +1,25 @@
 import ClusterModel
 import Simulation
 
-/// What those who use a cluster's workloads notice of a campaign. It also plays the databases' operators: where a
-/// database has no primary, the first replica that is Ready becomes it.
+/// Records the outages and failovers of workloads during a run. Also simulates the database operators: if a database
+/// has no primary, the first ready replica is promoted.
 struct OutageAndFailoverRecorder {
-    /// Workloads without a single Ready pod, by their names.
+    /// The durations in which a workload had no ready pod, by workload name.
     private(set) var outages: [String: [Duration]] = [:]
-    /// How often another replica had to take over.
+    /// The number of times that a replica was promoted to primary.
     private(set) var failovers = 0
 
     private var downSince: [String: Instant] = [:]
     private var seen = -1
 
-    /// A StatefulSet with this annotation is a database; the value is the label by which its operator marks the primary.
+    /// The annotation that marks a StatefulSet as a database. Its value is the label key that identifies the primary.
     static let databaseAnnotation = "operator-label"
-    /// Of CloudNativePG and of Zalando's operator, with what a primary has there.
+    /// The labels with which CloudNativePG and Zalando's operator mark a primary.
     static let labels = ["cnpg.io/instanceRole": "primary", "spilo-role": "master"]
 
     var longestOutage: Duration { outages.values.joined().max() ?? .zero }
 
-    /// - Parameter choice: nodes whose replicas take over first, as a switch-over names them.
+    /// - Parameter choice: the nodes whose replicas are promoted first, as in a switchover.
     mutating func update(at cluster: inout FakeKubernetes, choice: Set<String> = []) {
         guard seen != cluster.resourceVersion else { return }
         var ready: [String: [ObjectKey]] = [:]

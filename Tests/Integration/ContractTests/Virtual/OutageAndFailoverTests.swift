@@ -6,10 +6,10 @@ import Simulation
 import TestSupport
 import Testing
 
-/// The longest outage and the number of failovers of a night: node after node as `kubectl drain` does it, and with the
-/// planner's order, single pods that start first, and a `switchOver` that takes the replica it is told.
+/// Compares the longest outage and the number of failovers of two strategies. The baseline drains nodes by name, like
+/// `kubectl drain`. Evenkeel uses the planner's order, start-first moves, and a switchover to a chosen replica.
 struct OutageAndFailoverTests {
-    /// Some single pods, some workloads with a budget, and some databases.
+    /// Returns a random cluster with single-replica workloads, workloads with a PDB, and databases.
     private static func cluster(seed: UInt64) -> FakeKubernetes {
         var random = SplitMix(seed: seed)
         var cluster = FakeKubernetes(seed: seed, startingAt: Instant(milliseconds: 1_795_413_600_000))
@@ -28,7 +28,7 @@ struct OutageAndFailoverTests {
         return cluster
     }
 
-    /// The night as it was, and as it is now: no single pod is missed, and no database changes its primary twice.
+    /// Runs both strategies. With Evenkeel's, expects no outage and at most one failover per database.
     private func compareStrategies(
         on cluster: FakeKubernetes,
         _ name: Comment
@@ -63,7 +63,7 @@ struct OutageAndFailoverTests {
         return try #require(run.users)
     }
 
-    /// As the program reads it, with the policy `startFirst`.
+    /// Reads the cluster through `SnapshotReader`, with the `startFirst` policy.
     private static func read(_ cluster: FakeKubernetes) throws -> Cluster {
         var cluster = cluster
         let paths = [
@@ -102,7 +102,7 @@ struct OutageAndFailoverTests {
 }
 
 extension FakeKubernetes {
-    /// Three replicas on nodes of their own, one of them the primary.
+    /// Creates a database with three replicas on different nodes. One replica is the primary.
     fileprivate mutating func create(database name: String, label: String) {
         let pod = FakePodTemplate(spec: FakePodTemplate.antiAffinity(app: name))
         var database = FakeAPIObject.statefulSet("data", name, replicas: 3, pod: pod)

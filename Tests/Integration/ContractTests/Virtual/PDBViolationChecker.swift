@@ -1,22 +1,23 @@
 import ClusterModel
 import Simulation
 
-/// Looks at every eviction as it is granted, and counts by itself what the budgets had left: it shares nothing with the
-/// run, and takes no controller's word.
+/// Checks every granted eviction against the PDBs with its own pod counts. Uses neither the run's code nor the PDB
+/// status.
 struct PDBViolationChecker {
     private(set) var violations: [String] = []
     private(set) var evictions = 0
-    /// What budgets and workloads asked for until a moment ago: a change needs its time to be known.
+    /// For each PDB, the previous number of required pods and until when it applies. Controllers need time to notice a
+    /// change.
     private var before: [ObjectKey: (Int, until: Instant)] = [:]
 
-    /// Somebody changes a budget or a workload: for a second the laxer of both counts.
+    /// Call before a PDB or workload changes. For one second, the less strict of the old and new values applies.
     mutating func expectChange(in cluster: FakeKubernetes) {
         for (key, budget) in cluster.objects(.budget) {
             before[key] = (Self.desired(budget, key.namespace, cluster), cluster.now + .seconds(1))
         }
     }
 
-    /// A machine fails: for a second nobody can know of its pods.
+    /// Call when a machine fails. For one second, its pods may still count as healthy.
     mutating func expectLoss(of node: String, in cluster: FakeKubernetes) {
         for (key, budget) in cluster.objects(.budget) {
             let lost = cluster.objects(.pod).count { name, pod in
@@ -28,18 +29,19 @@ struct PDBViolationChecker {
         }
     }
 
-    /// The controllers work again: until they have counted, the API server grants by old numbers.
+    /// Call when the controllers resume. Until they have updated the PDBs, the API server grants evictions by outdated
+    /// numbers.
     mutating func expectCatchingUp(in cluster: FakeKubernetes) {
         for (key, _) in cluster.objects(.budget) { before[key] = (0, cluster.now + .seconds(1)) }
     }
 
-    /// The eviction was granted for which this was seen.
+    /// Records a granted eviction, with the violations that were found for it.
     mutating func granted(_ found: [String]) {
         evictions += 1
         violations += found
     }
 
-    /// What the pod's eviction would break now.
+    /// Returns the PDB violations that evicting this pod would cause now.
     func violationsIfEvicted(at key: ObjectKey, _ pod: FakeAPIJSONValue, in cluster: FakeKubernetes) -> [String] {
         guard pod.condition("Ready") == "True", !pod.isTerminating else { return [] }
         var broken: [String] = []
@@ -49,7 +51,7 @@ struct PDBViolationChecker {
             guard name.namespace == key.namespace, budget.selectedApp == pod.app else { continue }
             var desired = Self.desired(budget, key.namespace, cluster)
             if let (earlier, until) = before[name], cluster.now <= until { desired = min(desired, earlier) }
-            // The evicted pod is among the healthy ones only as long as it does not terminate.
+            // The pod counts among the healthy pods only while it is not terminating.
             let left = siblings.contains { $0.key == key && $0.object.isReady } ? healthy - 1 : healthy
             if left < desired {
                 broken.append("\(cluster.now): \(key) left \(name) with \(left) healthy pods of \(desired)")

@@ -5,7 +5,8 @@ import Simulation
 import TestSupport
 import Testing
 
-/// On the practice cluster, whose scheduler chooses the places: the last node does not stay empty, and nobody notices.
+/// Checks on the fake cluster, with its scheduler, that rebalancing moves pods to the last drained node without an
+/// outage.
 struct RebalanceRunTests {
     private func cluster(seed: UInt64) -> FakeKubernetes {
         var cluster = FakeKubernetes(seed: seed, startingAt: Instant(milliseconds: 1_795_413_600_000))

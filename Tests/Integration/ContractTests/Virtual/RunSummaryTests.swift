@@ -3,7 +3,7 @@ import Execution
 import Rollout
 import Testing
 
-/// Who has stopped a run, as its journal and the cluster's copy say it.
+/// Checks that the journal and the run state in the cluster both show who or what stopped a run.
 struct RunSummaryTests {
     private static let takenUp = RunEvent.takenUp(
         by: RunSession(user: "ana", process: 1, release: "", plan: "", steps: [])
@@ -15,7 +15,7 @@ struct RunSummaryTests {
     private static let bySignal = RunEvent.stopRequested(by: .signal, who: nil)
     private static let awaitsWindow = RunEvent.halted(reason: "it waits", code: .awaitsWindow)
 
-    /// The first wave, from its admission to its end.
+    /// The events of the first wave, from its admission to its end.
     private static let canary: [RunEvent] =
         [admitted, .cordoned(node: "a"), .drained(node: "a")]
         + [0, 1].map { .stepFinished(node: "a", step: $0, report: StepReport(name: "step", outcome: .done)) }
@@ -55,7 +55,7 @@ struct RunSummaryTests {
         ([bySignal] + halt, .person),
         ([bySignal, byService] + halt, .service),
         ([byService, byPerson] + halt, .person),
-        // Older releases did not record who asked.
+        // Older releases did not record who requested the stop.
         (halt, .person),
         ([.halted(reason: "wave 1 is done", code: .lastWave)], .person),
         ([.aborting(by: "ana")], .person),

@@ -2,27 +2,27 @@ import ClusterModel
 import Rollout
 import TestSupport
 
-/// An entry under `maintenance` of the simulated site.
+/// An entry of the `maintenance` setting in the simulation.
 struct SimulatedMaintenanceEntry: Equatable {
     var name = "patches"
     var window = SimulatedMaintenanceWindow.saturday
     var isPaused = false
     var skippedDays: Set<String> = []
-    /// Counts the edits of its playbook.
+    /// The revision of the playbook, which each edit increments.
     var playbook = 0
     var haltsOnObstacle = false
-    /// Its selector chooses no node.
+    /// True if the entry's selector matches no node.
     var choosesNothing = false
 }
 
-/// What is wrong at a site for a while.
+/// A temporary fault in the simulated environment.
 enum EnvironmentFault: CaseIterable {
     case apiDown, keyRefused, hooksDown, unreadableSettings, signerRemoved
     /// The last step fails on every node.
     case badPatch
     /// The gate before each wave is closed.
     case alarm
-    /// On one node `needed` fails, so it is an obstacle in a plan and cannot be prepared in a run.
+    /// The `needed` check fails on one node. That node is an obstacle in a plan, and cannot be prepared in a run.
     case mirrorAway
     /// On one node `needed` stays true after the maintenance.
     case stuckPackage
@@ -30,7 +30,7 @@ enum EnvironmentFault: CaseIterable {
     case playbookMissing
 }
 
-/// Something that happens at the simulated site.
+/// An event that a simulation script can schedule.
 enum SimulatedIncident {
     /// All nodes need the entry's maintenance.
     case patch(String = "patches")
@@ -39,29 +39,29 @@ enum SimulatedIncident {
     case killRun
     /// The service ends and is back after a while. A new pod has an empty state folder.
     case restart(ServiceStopKind, after: Duration = .seconds(30), asNewPod: Bool = false)
-    /// The service is killed with its run when it has made so many more calls to the world.
+    /// The service and its run are killed after this number of further calls to the environment.
     case killAtCall(Int)
     case setClock(by: Duration)
-    /// Changes the entry of this name, if it is there.
+    /// Changes the entry with this name, if it exists.
     case edit(String = "patches", @Sendable (inout SimulatedMaintenanceEntry) -> Void)
     case remove(String = "patches")
     case revoke
-    /// The entries are as they were at the start.
+    /// Restores the initial entries.
     case restore
     case pause, resume, abort
-    /// A person continues or aborts the run, if it waits for one.
+    /// The user resumes or aborts the run, if it waits for the user.
     case visit(aborts: Bool)
-    /// Makes up the incidents of the next seven days.
+    /// Generates the incidents of the next seven days.
     case newWeek
 
     enum ServiceStopKind: CaseIterable {
         case graceful, killed
-        /// Only the service's own process is killed, and its run lives on.
+        /// Only the service process is killed. Its run continues.
         case killedAlone
     }
 }
 
-/// Makes up a site and its weeks from a seed.
+/// Generates a random environment and its weekly incidents from a seed.
 struct IncidentGenerator {
     private var random: SplitMix
 
@@ -71,7 +71,7 @@ struct IncidentGenerator {
     private mutating func pick<Value>(_ values: [Value]) -> Value { values[random.below(values.count)] }
     private mutating func time(upTo limit: Duration) -> Duration { .seconds(1 + random.below(Int(limit.seconds))) }
 
-    /// A daily window costs seven times as much as the others, so it is chosen less often.
+    /// A daily window takes seven times as long to simulate, so it is chosen less often.
     private mutating func window() -> SimulatedMaintenanceWindow {
         isOne(in: 25) ? .daily : pick(SimulatedMaintenanceWindow.allCases.filter { $0 != .daily })
     }
@@ -90,9 +90,10 @@ struct IncidentGenerator {
         )
     }
 
-    /// Most incidents come while a run is at work or soon after it, where they can do harm. Many weeks have none.
+    /// Generates the incidents of one week. Most occur during or soon after a run, where they matter. Many weeks have
+    /// none.
     ///
-    /// - Returns: each incident with how long after `wall` it comes.
+    /// - Returns: the incidents, each with its delay after `wall`.
     mutating func week(from wall: Instant, _ entries: [SimulatedMaintenanceEntry]) -> [(Duration, SimulatedIncident)] {
         var incidents: [(Duration, SimulatedIncident)] = [(time(upTo: .days(4)), .visit(aborts: isOne(in: 2)))]
         guard random.below(5) < 2 else { return incidents }
@@ -111,7 +112,7 @@ struct IncidentGenerator {
         return incidents
     }
 
-    /// One incident at once, and those that follow from it.
+    /// Returns one immediate random incident and its follow-up incidents.
     private mutating func randomIncidents(
         of entry: SimulatedMaintenanceEntry,
         in opening: Instant
@@ -120,7 +121,7 @@ struct IncidentGenerator {
         switch random.below(20) {
         case 0...5:
             let fault = pick(EnvironmentFault.allCases + [.apiDown])
-            // Nobody is in a hurry to repair a single node.
+            // A fault of a single node may stay unrepaired for up to four weeks.
             let isSmall = [.mirrorAway, .stuckPackage].contains(fault)
             return [(.zero, .begin(fault)), (isSmall ? time(upTo: .days(28)) : later, .end(fault))]
         case 6, 7: return [(.zero, .killRun)]

@@ -7,7 +7,7 @@ import Simulation
 import Support
 import Synchronization
 
-/// The simulated site as one process of the service sees it. It answers as `ProgramMaintenance` does.
+/// Connects one service process to the simulated environment. Behaves like `SubprocessMaintenanceActions`.
 final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock {
     private let world: MaintenanceSimulation
     private let number: Int
@@ -16,7 +16,7 @@ final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock 
 
     init(_ world: MaintenanceSimulation) { (self.world, number) = (world, world.site { $0.service.number }) }
 
-    /// A process that was killed has no effect any more.
+    /// Runs `body` on the environment. Throws if this process was killed, so that it has no further effect.
     func call<Value: Sendable>(_ body: (inout SimulatedMaintenanceEnvironment) throws -> Value) throws -> Value {
         try world.site { site in
             if let left = site.service.callsLeft {
@@ -41,7 +41,7 @@ final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock 
     var clockShift: Duration { world.site { $0.clockShift } }
     func recordPoll(at now: Instant) { checkedAt.withLock { $0 = world.stage.now } }
 
-    /// The watch over a run can find nothing new before the next incident, so it sleeps up to an hour through that time.
+    /// Sleeps until `instant`. To save time, also skips up to an hour in which no incident is due.
     func sleep(until instant: Instant) async throws {
         let (time, start) = (instant.since(now), world.stage.now)
         let change = world.site { $0.changedAt + time * 2 >= start ? start : $0.nextIncident }
@@ -49,7 +49,7 @@ final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock 
         try await world.stage.sleep(until: (quiet > start + time ? quiet : start) + time)
     }
 
-    /// The loop of `evenkeel maintain` or the agent, without the looks of each minute in which nothing has changed.
+    /// Runs the loop of `evenkeel maintain` or the agent. Skips the checks of each minute while nothing changes.
     func serve() async throws {
         var maintenance = MaintenanceScheduler(self, time: self)
         while true {
@@ -181,7 +181,7 @@ final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock 
         SimulatedMaintenanceWindow.allCases.first { [$0.settings] == entry.entry.windows }
     }
 
-    /// Starts a process and waits for its end. Cancelling asks it to stop, and still waits.
+    /// Starts a process and waits for its end. On cancellation, asks it to stop and still waits.
     func execute(_ launch: SimulatedMaintenanceEnvironment.ProcessLaunch) async throws {
         try await wait(.seconds(3))
         let start = world.stage.now
@@ -210,7 +210,7 @@ extension SimulatedMaintenanceEnvironment {
         if has(.playbookMissing), name == "patches" { throw UserError("its playbook cannot be read") }
     }
 
-    /// A pod plans its own node last, in a plan of its own.
+    /// Simulates planning. A service in a pod plans its own node last, in a separate plan.
     fileprivate func plan(_ entry: SimulatedMaintenanceEntry, but served: [String]) throws -> MaintenancePlanSummary {
         try requirePlaybook(of: entry.name)
         try requireAPI()

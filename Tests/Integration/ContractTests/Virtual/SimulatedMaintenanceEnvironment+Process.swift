@@ -3,7 +3,7 @@ import Execution
 import Rollout
 import Support
 
-/// The commands `run`, `resume`, `abort` and `pause`, and what a run's process does to the nodes.
+/// Simulates the commands `run`, `resume`, `abort` and `pause`, and the effects of a run on the nodes.
 extension SimulatedMaintenanceEnvironment {
     /// The command line of a process.
     struct ProcessLaunch {
@@ -19,7 +19,7 @@ extension SimulatedMaintenanceEnvironment {
         var isByService = true
     }
 
-    /// - Throws: why the process ends before it has taken the run up.
+    /// - Throws: the error with which the process exits before it starts or resumes the run.
     mutating func launch(_ launch: ProcessLaunch) throws {
         if process != nil { throw UserError("another run is at work") }
         if has(.unreadableSettings) { throw UserError("the settings cannot be read") }
@@ -43,7 +43,7 @@ extension SimulatedMaintenanceEnvironment {
         var outline = run.outline
         outline.windows = launch.window?.schedule ?? WindowSchedule()
         (outline.isUnattended, outline.startsNoWave) = (launch.terms.maintenance != nil, launch.startsNoWave)
-        // The time of a journal never goes back.
+        // Journal timestamps never decrease, even if the clock was set back.
         let start = run.events.reduce(wall) { max($0, $1.at) }
         var rollout = RunStateMachine(outline.ahead(by: start.since(wall)))
         for entry in run.events { rollout.apply(entry.event, at: entry.at) }
@@ -66,7 +66,7 @@ extension SimulatedMaintenanceEnvironment {
         do { try self.launch(launch) } catch { write("a person's command fails: \(error)") }
     }
 
-    /// The command needs the run's journal, and a run that is not over.
+    /// Simulates `evenkeel pause`, which needs the local journal of an unfinished run.
     mutating func pause() {
         guard let run, run.isLocal, !run.isOver else { return }
         pauseRequest = "ana"
@@ -103,7 +103,7 @@ extension SimulatedMaintenanceEnvironment {
         feed(ended.flatMap { outcome(of: $0.effect) }.map(RunStateMachine.Input.recorded))
     }
 
-    /// Tells the rollout what has happened, and does what it wants until it has to wait.
+    /// Passes inputs to the state machine, and starts its effects until it has to wait.
     private mutating func feed(_ first: [RunStateMachine.Input]) {
         guard let lead = process?.clockOffset else { return }
         let time = now + lead
@@ -125,12 +125,12 @@ extension SimulatedMaintenanceEnvironment {
         let isByService = process?.worker.isByService == true
         (process, changedAt) = (nil, now)
         if case .halted(_, let code) = event {
-            // The run's own hook for `halted` gets one try.
+            // The run calls its `halted` hook once, without retries.
             if code != .awaitsWindow, !has(.hooksDown) { checker.noteHaltNotice() }
             return
         }
         checker.noteEnd(of: run?.entry ?? "", isAbortByPerson: event == .aborted && !isByService)
-        // A person repairs the nodes that their abort has left cordoned.
+        // After a manual abort, the user uncordons the remaining nodes.
         if event == .aborted, !isByService { for node in cordoned { setCordon(of: node, false) } }
     }
 
@@ -139,7 +139,7 @@ extension SimulatedMaintenanceEnvironment {
         checker.noteCordon(of: node, isCordoned)
     }
 
-    /// - Returns: what the rollout learns at once.
+    /// - Returns: the inputs that the state machine gets immediately.
     private mutating func begin(_ effect: RunEffect, lead: Duration) -> [RunStateMachine.Input] {
         guard let worker = process?.worker else { return [] }
         var (time, inputs) = (Duration.seconds(2), [RunStateMachine.Input]())
@@ -155,7 +155,7 @@ extension SimulatedMaintenanceEnvironment {
             checker.noteWork(.cordon, on: name, by: worker)
             setCordon(of: name, true)
             if traits.isPod, name == service.node { endService(.graceful, for: .seconds(20), asNewPod: true) }
-            // The nodes have no pods, so this time stands for the drain.
+            // The nodes have no pods, so these 20 seconds represent the drain.
             (time, inputs) = (.seconds(20), [.changed(.node(node(name)))])
         case .uncordon(let name):
             setCordon(of: name, false)

@@ -3,58 +3,58 @@ import Execution
 import Planning
 import Rollout
 
-/// What stays the same at a simulated site.
+/// The fixed configuration of a simulated environment.
 struct MaintenanceSimulationOptions {
     /// The service runs in a pod of the cluster that it maintains.
     var isPod = false
-    /// The entries come with a standing order, and the agent follows them.
+    /// True if the entries come from a signed order, and the remote agent executes them.
     var hasOrder = false
-    /// The playbook has `needed`.
+    /// True if the playbook has a `needed` check.
     var asksNodes = true
-    /// Each node gets two steps.
+    /// The duration of one step. Each node has two steps.
     var stepTime = Duration.seconds(60)
-    /// What the run expects a wave to take.
+    /// The duration that the run expects for a wave.
     var expectedTime = Duration.seconds(150)
     var soak = Duration.zero
     var onWindowClose = WindowClosePolicy.finish
     var pace = NextWaveStartPolicy.wave
 }
 
-/// A cluster of five nodes with its settings, its service and its people, as one value that time moves on.
+/// The whole state of a simulation of unattended maintenance: five nodes, the settings, the service and the users.
 struct SimulatedMaintenanceEnvironment {
     static let nodes = ["node-a", "node-b", "node-c", "node-d", "node-e"]
-    /// The node of ``SiteTrouble/mirrorAway`` and ``SiteTrouble/stuckPackage``.
+    /// The node that the faults `mirrorAway` and `stuckPackage` affect.
     static let faultyNode = "node-c"
 
     struct ServiceState {
-        /// Counts its starts.
+        /// The number of times that the service has started.
         var number = 0
         var isUp = false
-        /// How it is ending; nil while nothing ends it.
+        /// How the service is being stopped. Nil if it is not.
         var end: SimulatedIncident.ServiceStopKind?
         var downtime = Duration.zero
         var becomesNewPod = false
         var callsLeft: Int?
-        /// Where its pod runs.
+        /// The node on which the service's pod runs.
         var node = "node-b"
     }
 
     let traits: MaintenanceSimulationOptions
     var checker: MaintenanceRuleChecker
-    /// The time that passes, which nobody can set.
+    /// The monotonic time, which clock changes do not affect.
     private(set) var now = SimulatedMaintenanceWindow.start
     private(set) var clockShift = Duration.zero
     private var agenda: [(at: Instant, incident: SimulatedIncident)] = []
     private var source: IncidentGenerator?
-    /// When something happened last that the service can only notice by looking.
+    /// The time of the last change that the service can only detect by polling.
     var changedAt = SimulatedMaintenanceWindow.start
 
     private let firstEntries: [SimulatedMaintenanceEntry]
     private(set) var entries: [SimulatedMaintenanceEntry]
-    /// The serial number of the standing order.
+    /// The serial number of the signed order.
     private(set) var order = 1
     private(set) var faults: Set<EnvironmentFault> = []
-    /// By entry: the nodes that need it.
+    /// The nodes that need maintenance, by entry.
     var needs: [String: Set<String>] = [:]
     var cordoned: Set<String> = []
     var run: FakeJournaledRun?
@@ -63,14 +63,14 @@ struct SimulatedMaintenanceEnvironment {
     var folderRecord: MaintenanceRecord?
     var clusterRecord: MaintenanceRecord?
     var pauseRequest: String?
-    /// What the hook has got.
+    /// The notifications that the hook has received.
     var notices: [PendingHookNotification] = []
-    /// The nodes that were patched, in their order.
+    /// The nodes that were patched, in order.
     var patched: [String] = []
-    /// What has happened, for a person who looks for the cause of a violation; nil keeps none.
+    /// A log of all events, for debugging a violation. Nil disables the log.
     var debugLog: [String]?
 
-    /// - Parameter script: each incident with how long after the start it comes.
+    /// - Parameter script: the incidents, each with its delay after the start.
     init(
         _ traits: MaintenanceSimulationOptions,
         _ entries: [SimulatedMaintenanceEntry],
@@ -81,7 +81,7 @@ struct SimulatedMaintenanceEnvironment {
         schedule(script)
     }
 
-    /// A site with a year of incidents.
+    /// Creates an environment with a year of random incidents.
     init(seed: UInt64) {
         var source = IncidentGenerator(seed: seed)
         let (traits, entries) = source.site()
@@ -172,7 +172,7 @@ struct SimulatedMaintenanceEnvironment {
         if fault == .apiDown { haltForUnreachableAPI() }
     }
 
-    /// Whoever edits the settings leaves them readable, and a new order has its signatures.
+    /// Replaces the entries. This also makes the settings readable again, and gives the new order valid signatures.
     private mutating func replaceEntries(by new: [SimulatedMaintenanceEntry]) {
         faults.subtract([.unreadableSettings, .signerRemoved])
         (entries, order) = (new, order + 1)
@@ -186,7 +186,7 @@ struct SimulatedMaintenanceEnvironment {
         write("the service starts")
     }
 
-    /// A graceful end is over when the service has returned. The others take effect at once.
+    /// Stops the service. A graceful stop lasts until the service returns; a kill takes effect at once.
     mutating func endService(_ end: SimulatedIncident.ServiceStopKind, for downtime: Duration, asNewPod: Bool) {
         guard service.isUp, service.end == nil || service.end == .graceful else { return }
         (service.end, service.downtime) = (end, downtime)
@@ -204,7 +204,7 @@ struct SimulatedMaintenanceEnvironment {
         if pauseRequest != nil { checker.noteLostPauseRequest() }
         (folderRecord, pauseRequest) = (nil, nil)
         run?.loseJournal()
-        // An evicted pod is replaced at once, while the nodes of the present wave are cordoned.
+        // The replacement pod is scheduled at once, so it avoids the nodes of the current wave.
         let closed = cordoned.union(run?.rollout.wave?.nodes ?? [])
         let free = Self.nodes.filter { $0 != service.node && !closed.contains($0) }
         service.node = free.first { needs[run?.entry ?? ""]?.contains($0) != true } ?? free.last ?? service.node

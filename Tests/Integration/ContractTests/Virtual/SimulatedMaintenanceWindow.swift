@@ -4,16 +4,17 @@ import Execution
 import Foundation
 import Rollout
 
-/// A maintenance window of the simulator. The judge takes its times from Foundation's calendar, and not from the product.
+/// A maintenance window for simulations. The rule checker gets its times from Foundation's calendar, not from the
+/// product.
 enum SimulatedMaintenanceWindow: String, CaseIterable {
-    /// It is too short for most campaigns, and in winter it opens together with `saturday`.
+    /// Too short for most runs. In winter it opens at the same time as `saturday`.
     case short = "Sat 01:00-01:12 Europe/Berlin"
     case saturday = "Sat 00:00-02:00 UTC"
-    /// It opens while `saturday` is open.
+    /// Opens while `saturday` is open.
     case late = "Sat 00:05-03:00 UTC"
-    /// It begins on one day and ends on the next.
+    /// Spans midnight.
     case midnight = "Fri 23:50-00:20 UTC"
-    /// Summer time begins and ends inside these two.
+    /// Daylight saving time begins and ends inside this window and the next.
     case berlin = "Sun 01:30-03:30 Europe/Berlin"
     case newYork = "Sun 00:30-03:10 America/New_York"
     case twice = "Wed,Sat 09:05-09:15 Asia/Seoul"
@@ -70,7 +71,7 @@ enum SimulatedMaintenanceWindow: String, CaseIterable {
     var settings: MaintenanceWindowSettings { table.settings }
     var schedule: WindowSchedule { table.schedule }
 
-    /// The spans that close after this moment, in their order.
+    /// Returns the occurrences of the window that close after `moment`, in order.
     func spans(after moment: Instant) -> ArraySlice<OpenPeriod> {
         let spans = table.spans
         var (low, high) = (0, spans.count)
@@ -85,7 +86,7 @@ enum SimulatedMaintenanceWindow: String, CaseIterable {
         spans(after: moment).first.flatMap { $0.opening <= moment ? $0 : nil }
     }
 
-    /// As it is written in `skip`.
+    /// Returns the local date of `moment` in the format of the `skip` setting.
     func day(of moment: Instant) -> String {
         let parts = table.calendar.dateComponents([.year, .month, .day], from: moment.date)
         return String(format: "%04d-%02d-%02d", parts.year ?? 0, parts.month ?? 0, parts.day ?? 0)

@@ -2,9 +2,10 @@ import ClusterModel
 import TestSupport
 import Testing
 
-/// Unattended maintenance through a year of mishaps, and the proof that the judge of that year can fail.
+/// Simulates a year of unattended maintenance with random incidents. Also proves that the rule checker detects the bugs
+/// of the legacy loop.
 struct SimulatedYearTests {
-    /// The incidents of the last week have ended by then.
+    /// Longer than a year, so that the incidents of the last week have ended.
     private static let year = Duration.days(400)
 
     @Test(arguments: 1...UInt64(TestThoroughness.cases(20, of: 1000)))

@@ -4,37 +4,37 @@ import Rollout
 import RunScenarios
 import Simulation
 
-/// A random campaign on a random practice cluster in virtual time, with faults and kills, all from one seed.
+/// A random run on a random fake cluster in virtual time, with faults and kills. One seed determines everything.
 struct VirtualTimeRun {
     var cluster: FakeKubernetes
-    /// Nil where nobody keeps one.
+    /// Records the observations of the run and the watcher. Nil if the test does not need them.
     var recording: SimulationRecording?
-    /// What users of the workloads notice; nil where nobody asks.
+    /// Records outages and failovers. Nil if the test does not need them.
     private(set) var users: OutageAndFailoverRecorder?
-    /// A primary hands over to a replica whose node is done.
+    /// True if a primary switches over to a replica on a node that is already done.
     private var switchesOver = false
-    /// Deployments whose pod leaves by a restarted rollout.
+    /// The Deployments whose pod is moved by a rollout restart instead of an eviction.
     private var starters: Set<WorkloadID> = []
-    /// What is done to nodes fails on each of them.
+    /// True to make the maintenance step fail on every node.
     var stepsFail = false
     private(set) var pdbChecker = PDBViolationChecker()
     private var kills = 0
     private var script: RandomRunScenario
     private let outline: RunSpec
     private var machine: RunStateMachine
-    /// All that outlives a kill.
+    /// The recorded events, which are the only state that survives a kill.
     private var journal: [(event: RunEvent, at: Instant)] = []
     private var queue: [RunEffect] = []
     private var steps: [(at: Instant, event: RunEvent)] = []
     private var wake: Instant?
     private var seen = -1
-    /// Cordoned by somebody else before the campaign.
+    /// The node that another user cordoned before the run.
     let externallyCordonedNode: String
 
     static let run = "run-1"
     private static let morning = Instant(milliseconds: 1_795_413_600_000)
 
-    /// - Parameter isPlanned: the planner's waves in place of nodes by name.
+    /// - Parameter isPlanned: true to use the planner's waves, false to order the nodes by name.
     init(seed: UInt64, isPlanned: Bool, pace: NextWaveStartPolicy = .wave) {
         script = RandomRunScenario(seed: seed)
         cluster = FakeKubernetes(seed: seed, startingAt: Self.morning)
@@ -58,12 +58,12 @@ struct VirtualTimeRun {
         cluster.send("PATCH", "/api/v1/nodes/\(externallyCordonedNode)", ["spec": ["unschedulable": true]])
     }
 
-    /// A campaign in which nothing goes wrong, watched by the users.
+    /// Creates a run without faults that records outages and failovers.
     ///
     /// - Parameters:
-    ///   - starters: Deployments whose single pod starts elsewhere before it ends.
-    ///   - switchesOver: a primary hands over to a replica whose node is done.
-    ///   - rebalances: pods move to emptier nodes at the end.
+    ///   - starters: Deployments whose replacement pod starts before the old pod stops.
+    ///   - switchesOver: true if a primary switches over to a replica on a node that is already done.
+    ///   - rebalances: true if pods move to emptier nodes at the end.
     init(
         on cluster: FakeKubernetes,
         _ waves: [Wave],
@@ -107,13 +107,13 @@ struct VirtualTimeRun {
     enum RunEnd: Equatable {
         case finished
         case halted(String)
-        /// Nothing moved any more.
+        /// The run made no more progress.
         case stuck
     }
 
-    /// Runs to its end; a halt is taken up again, up to three times.
+    /// Executes the run to its end. Resumes it after a halt, up to three times.
     ///
-    /// - Parameter steps: after so many in one go the process dies, and nobody takes the run up again.
+    /// - Parameter steps: after this many steps in a row, the process dies and is never resumed.
     mutating func drive(dyingAfter steps: Int = .max) -> RunEnd {
         var end = RunEnd.stuck
         for _ in 0..<4 {
@@ -137,7 +137,7 @@ struct VirtualTimeRun {
             }
             if users == nil, script.below(60) == 0, kills < 3 {
                 kills += 1
-                // Whatever was decided and not yet done is lost; so is what was done and not yet written down.
+                // A kill loses all queued effects. Sometimes the first effect is performed but not recorded.
                 if let effect = queue.first, script.below(2) == 0 { _ = perform(effect) }
                 resumeInNewProcess()
             }
@@ -172,11 +172,11 @@ struct VirtualTimeRun {
         }
     }
 
-    /// Lets time pass to whatever comes next.
+    /// Advances the time to the next event. Returns false if there is none.
     private mutating func advance() -> Bool {
         let moments = [wake, cluster.nextEventTime, steps.map(\.at).min()].compactMap { $0 }
         guard let next = moments.min() else { return false }
-        // What happens within a fifth of a second is seen together.
+        // Batch all changes within 200 ms into one observation.
         cluster.advance(to: max(next, cluster.now) + .milliseconds(200))
         if let moment = wake, moment <= cluster.now {
             wake = nil
@@ -185,7 +185,7 @@ struct VirtualTimeRun {
         return true
     }
 
-    /// The cluster as it is, which goes into the chronicle too.
+    /// Returns the current snapshot, and adds it to the recording.
     @discardableResult
     mutating func observe(runIsThere: Bool) -> Cluster {
         let snapshot = cluster.directSnapshot()
@@ -193,7 +193,7 @@ struct VirtualTimeRun {
         return snapshot
     }
 
-    /// A new process reads the journal and goes on.
+    /// Simulates a new process that replays the journal and resumes the run.
     private mutating func resumeInNewProcess() {
         if recording != nil { advanceWithoutProcess() }
         queue = []
@@ -205,7 +205,7 @@ struct VirtualTimeRun {
         record(.resumed)
     }
 
-    /// For a while there is no process of the run.
+    /// Advances the time while the run has no process.
     private mutating func advanceWithoutProcess() {
         recording?.die(lastEvent: journal.last?.at)
         for _ in 0...script.below(3) {
@@ -237,7 +237,7 @@ struct VirtualTimeRun {
             steps.append((cluster.now + pause, .stepFinished(node: node, step: step, report: report)))
             return []
         case .probe(let node):
-            // Every second node has no probe pod, so its first pod is the proof.
+            // Every second node has no probe pod, so its first regular pod proves that pods can start.
             let hasProbe = (node.utf8.last ?? 0).isMultiple(of: 2)
             return [hasProbe ? .podStarted(node: node, pod: nil) : .probeUnavailable(node: node, reason: nil)]
         case .record(let event): return [event]
@@ -255,7 +255,7 @@ struct VirtualTimeRun {
         }
     }
 
-    /// One at a time, two of them out at most.
+    /// Starts one node early, if fewer than two nodes are cordoned.
     private mutating func startEarly(_ nodes: [String]) -> [RunEvent] {
         guard machine.cordonedNodes.count < 2, let node = nodes.first else {
             take(machine.handle(.noEarlyStart, at: cluster.now))
@@ -264,7 +264,7 @@ struct VirtualTimeRun {
         return [.joined(node: node, healthy: health)]
     }
 
-    /// - Parameter owner: null takes the cordon away.
+    /// - Parameter owner: the owner of the cordon, or null to uncordon.
     private mutating func setCordon(of node: String, owner: FakeAPIJSONValue) {
         var patch: FakeAPIJSONValue = ["metadata": ["annotations": [Node.cordonOwnerAnnotation: owner]]]
         patch["spec"] = ["unschedulable": owner == .null ? .null : true]
@@ -274,7 +274,7 @@ struct VirtualTimeRun {
     private mutating func uncordon(_ node: String) -> [RunEvent] {
         let spec = cluster.object(.node, ObjectKey(namespace: "", name: node))?["spec"]
         setCordon(of: node, owner: .null)
-        // A process that is dead had done it already.
+        // A killed process has already uncordoned the node.
         if spec?["unschedulable"]?.bool != true { return [.foundOpen(node: node), .uncordoned(node: node)] }
         return [.uncordoned(node: node)]
     }
@@ -287,7 +287,7 @@ struct VirtualTimeRun {
             return .evictionAdmitted(node: node, pod: pod, uid: uid)
         }
         let key = ObjectKey(namespace: pod.namespace, name: pod.name)
-        // Before the answer: a copy of the cluster for afterwards would cost more than all else.
+        // Check before the request, because copying the cluster for a later check would be too slow.
         let violations =
             cluster.object(.pod, key).map { pdbChecker.violationsIfEvicted(at: key, $0, in: cluster) } ?? []
         let eviction: FakeAPIJSONValue = [
@@ -340,7 +340,7 @@ struct VirtualTimeRun {
 
     // MARK: What is left
 
-    /// Nodes that are cordoned, and by whom the annotation says; empty for nobody.
+    /// The owner annotation of each cordoned node. The value is empty if there is no annotation.
     var cordons: [String: String] {
         cluster.objects(.node).reduce(into: [:]) { cordons, entry in
             guard entry.object["spec", "unschedulable"] == true else { return }
@@ -349,13 +349,13 @@ struct VirtualTimeRun {
         }
     }
 
-    /// What the run knows to have cordoned.
+    /// The nodes that the run has recorded as cordoned.
     var recordedCordons: [String] { machine.cordonedNodes }
     var waves: [Wave] { outline.waves }
     var plannedNodes: [String] { waves.flatMap(\.nodes) }
     var events: [RecordedEvent] { journal.map { RecordedEvent(at: $0.at, event: $0.event) } }
 
-    /// How often each node was serviced.
+    /// How often each node was maintained.
     var maintenanceCounts: [String: Int] {
         journal.reduce(into: [:]) { counts, entry in
             if case .stepFinished(let node, _, _) = entry.event { counts[node, default: 0] += 1 }

@@ -3,11 +3,11 @@ import Rollout
 import TestSupport
 import Testing
 
-/// Random campaigns in virtual time, watched by somebody who knows nothing of the run.
+/// Executes random runs in virtual time, with an independent check of the PDBs.
 struct VirtualTimeRunTests {
     private static let blocks = 10
 
-    /// `EVENKEEL_SEED` begins elsewhere; `make soak` asks for more of them.
+    /// `EVENKEEL_SEED` sets the first seed. `make soak` runs more seeds.
     private static let start = environment("EVENKEEL_SEED") ?? 1
     private static let count = environment("EVENKEEL_CAMPAIGNS") ?? UInt64(TestThoroughness.cases(20, of: 1000))
 
@@ -36,7 +36,7 @@ struct VirtualTimeRunTests {
                 #expect(Set(run.maintenanceCounts.keys) == Set(run.plannedNodes), "seed \(seed)")
             }
         }
-        // A suite in which nothing happens would prove nothing.
+        // The test proves nothing unless pods were evicted and runs finished.
         #expect(evictions > 0 && finished > 0 && nodes > 0)
     }
 }

@@ -2,7 +2,7 @@ import Foundation
 
 @testable import Docker
 
-/// Hosts and containers as their engines tell of them.
+/// Builds hosts and containers as the Docker API reports them.
 enum ComposeHostFixtures {
     /// - Parameter containers: see ``container(_:_:needs:status:state:)``.
     static func state(
@@ -20,7 +20,7 @@ enum ComposeHostFixtures {
         )
     }
 
-    /// As `GET /containers/json` has it.
+    /// Returns a container in the format of `GET /containers/json`.
     static func container(
         _ id: String,
         _ service: String,
@@ -38,9 +38,9 @@ enum ComposeHostFixtures {
         return try JSONValue(Data(text.utf8))
     }
 
-    /// Of a host that has left.
+    /// Returns the maintenance markers of a drained host.
     ///
-    /// - Parameter containers: that ran, and were told to stop.
+    /// - Parameter containers: the containers that were running and have been stopped.
     static func note(_ containers: [String], isReturning: Bool = false) -> HostMaintenanceMarkers {
         let labels = [
             HostMaintenanceMarkers.ownerLabel: "run-1",

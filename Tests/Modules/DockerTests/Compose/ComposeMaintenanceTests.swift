@@ -6,7 +6,7 @@ import Testing
 
 @testable import Docker
 
-/// A host that leaves and comes back, by the calls that a run makes.
+/// Drains and uncordons a Compose host with the same calls that a run makes.
 struct ComposeMaintenanceTests {
     private static let gone = PodID(namespace: "shop", name: "any")
 
@@ -50,7 +50,7 @@ struct ComposeMaintenanceTests {
         try await FakeComposeEngine.serve(["web"]) { engine, hosts async throws in
             _ = try await hosts.cordon(node: "web-1", owner: "run-1")
             let link = try #require(hosts.client("web-1"))
-            // The second one may come from a run that was resumed, and finds the container stopped.
+            // The second call may come from a resumed run, when the container is already stopped.
             for _ in 1...2 { try await link.stop("web") }
             _ = try await hosts.uncordon(node: "web-1", owner: "run-1")
             #expect(engine.running == ["web"])

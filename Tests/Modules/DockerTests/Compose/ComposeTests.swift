@@ -50,7 +50,7 @@ struct ComposeTests {
         #expect(plan.nodes.sorted() == ["db", "web-a", "web-b"] && plan.obstacles.isEmpty, "\(plan.obstacles)")
         let waves = plan.waves.map(\.nodes)
         #expect(!waves.contains { $0.contains("web-a") && $0.contains("web-b") })
-        // What cannot move goes down with its host, and the plan says so.
+        // Containers cannot move: they go down with their host, and the plan shows this.
         #expect(plan.waves.flatMap(\.moves).allSatisfy { $0.from == $0.to })
         let texts = plan.findings.flatMap { [$0.message, $0.fix] }
         #expect(!texts.isEmpty && kubernetesWords(in: texts).isEmpty, "\(texts)")

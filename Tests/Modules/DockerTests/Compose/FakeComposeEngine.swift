@@ -5,14 +5,14 @@ import TestSupport
 
 @testable import Docker
 
-/// A small Docker engine behind a Unix socket. Its containers are healthy as soon as they run.
+/// A fake Docker engine on a Unix socket. Its containers are healthy as soon as they run.
 final class FakeComposeEngine: DockerRoute, DockerConnection {
     struct EngineState {
-        /// Whether each container runs, by its id, which is also the name of its service.
+        /// Whether each container is running, by container ID. The ID is also the service name.
         var containers: [String: Bool]
-        /// Containers whose work ends in the very moment in which they are told to stop.
+        /// Containers that exit by themselves just before the stop request arrives.
         var endsFirst: Set<String> = []
-        /// Labels by the volume's name.
+        /// The labels of each volume, by volume name.
         var volumes: [String: [String: String]] = [:]
         /// Containers that were started, in order.
         var started: [String] = []
@@ -31,7 +31,7 @@ final class FakeComposeEngine: DockerRoute, DockerConnection {
 
     var running: [String] { state.withLock { world in world.containers.filter(\.value).keys.sorted() } }
 
-    /// Serves a host with these containers while `body` runs.
+    /// Runs a fake host with these containers while `body` runs.
     static func serve(
         _ containers: [String],
         balancer: (any LoadBalancer)? = nil,
@@ -55,7 +55,7 @@ final class FakeComposeEngine: DockerRoute, DockerConnection {
 
     private func answer(to request: TestWebServer.ReceivedRequest) -> [TestWebServer.ResponseStep] {
         let path = request.path.prefix { $0 != "?" }.split(separator: "/").map(String.init)
-        // As in `/v1.41/info`.
+        // Drop the API version prefix, as in `/v1.41/info`.
         let segments = Array(path.drop { $0.hasPrefix("v1.") })
         let answer = state.withLock {
             try? $0.answer(request.method, segments, (try? JSONValue(request.data)) ?? .null)
@@ -86,7 +86,7 @@ extension FakeComposeEngine.EngineState {
             return (200, Self.volume(segments[1], labels))
         case ("POST", "volumes", _):
             let name = request["Name"].text
-            // One that is there stays as it is.
+            // Creating a volume that exists does not change it.
             if volumes[name] == nil { volumes[name] = request["Labels"].labels }
             return (201, .null)
         case ("DELETE", "volumes", 2): return (volumes.removeValue(forKey: segments[1]) == nil ? 404 : 204, .null)
@@ -94,7 +94,9 @@ extension FakeComposeEngine.EngineState {
         }
     }
 
-    /// - Returns: 304 where it is so already.
+    /// Starts or stops a container.
+    ///
+    /// - Returns: the HTTP status, which is 304 if the container is already in that state.
     private mutating func turn(_ id: String, isOn: Bool) -> Int {
         if !isOn, endsFirst.contains(id) { containers[id] = false }
         guard let isRunning = containers[id] else { return 404 }

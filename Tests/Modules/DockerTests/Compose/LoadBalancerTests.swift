@@ -6,7 +6,8 @@ import Testing
 @testable import Docker
 
 struct LoadBalancerTests {
-    /// Has servers by these names, and takes an order for any other one without a word, as HAProxy does here.
+    /// A fake load balancer with the given server names. Like HAProxy, it silently accepts commands for unknown
+    /// servers.
     private final class FakeLoadBalancer: LoadBalancer {
         private let servers: Set<String>
         let out = Mutex<[String]>([])

@@ -6,7 +6,7 @@ import TestSupport
 
 @testable import Docker
 
-/// The managers of a swarm as they answer, in memory. Whoever waits for something makes time pass at once.
+/// An in-memory fake of the Swarm managers' API. Its clock advances at once on every sleep.
 final class FakeSwarm: SwarmAPI {
     struct StoredObjects {
         var state: SwarmState
@@ -18,7 +18,7 @@ final class FakeSwarm: SwarmAPI {
 
     init(_ state: SwarmState) { world = Mutex(StoredObjects(state: state)) }
 
-    /// A new client of it.
+    /// A new client of this swarm.
     var cluster: SwarmCluster { SwarmCluster(self, time: time) }
 
     var state: SwarmState { world.withLock(\.state) }
@@ -46,8 +46,8 @@ final class FakeSwarm: SwarmAPI {
 }
 
 extension FakeSwarm.StoredObjects {
-    /// - Parameter spec: takes the place of the object's own.
-    /// - Returns: nil where there is no such object.
+    /// - Parameter spec: Replaces the object's spec.
+    /// - Returns: The response body. Nil if there is no such object.
     fileprivate mutating func answer(_ names: [String], _ filters: ListFilters, _ spec: JSONValue?) -> JSONValue? {
         let id = names.count > 1 ? names[1] : nil
         switch names.first {
@@ -71,7 +71,7 @@ extension FakeSwarm.StoredObjects {
         }
     }
 
-    /// One that is asked for without a spec is deleted.
+    /// A request for one config without a spec deletes that config.
     private mutating func answerForConfigs(_ id: String?, _ spec: JSONValue?) -> JSONValue? {
         guard let id else { return .array(configs) }
         if id == "create" {
@@ -85,7 +85,7 @@ extension FakeSwarm.StoredObjects {
     }
 }
 
-/// What a list is narrowed to, by the engine's own names.
+/// The filters of a list request, under Docker's names.
 private struct ListFilters {
     private let values: [String: [String]]
 

@@ -7,7 +7,7 @@ import Testing
 
 @testable import Docker
 
-/// The running swarm that `Tests/Lab/swarm.sh` has made, as described by the folder in `EVENKEEL_SWARM_LAB`.
+/// The running swarm that `Tests/Lab/swarm.sh` has created. `EVENKEEL_SWARM_LAB` names its folder.
 private enum SwarmLab {
     static let folder = ProcessInfo.processInfo.environment["EVENKEEL_SWARM_LAB"]
 
@@ -30,7 +30,7 @@ struct RealSwarmTests {
         }
         #expect(try await other.breakLock(of: "one") == nil)
         #expect(try await other.acquireLease(holder: "two", duration: .seconds(30)) == .held)
-        // The first one finds out before it changes anything.
+        // The first run notices the lost lease before it changes anything.
         await #expect(throws: ClusterAPIError.self) { _ = try await one.cordon(node: "w1", owner: "one") }
         try await other.releaseLease(holder: "two")
         #expect(try await other.lock() == nil)
@@ -66,7 +66,7 @@ struct RealSwarmTests {
         await cluster.shutdown()
     }
 
-    /// Two tasks side by side.
+    /// Creates a service with two tasks on `host`, and returns its ID.
     private func create(_ name: String, on host: String, in cluster: SwarmCluster) async throws -> String {
         let closed = try await cluster.list("/nodes").map { SwarmNode(json: $0) }.filter { $0.hostName != host }
         for node in closed { try await cluster.changeHost(node.id) { $0.spec(.pause, owner: nil) } }

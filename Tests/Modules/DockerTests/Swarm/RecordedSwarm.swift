@@ -3,7 +3,7 @@ import Testing
 
 @testable import Docker
 
-/// Answers of a real engine (Docker 20.10.24, three managers and two workers), without certificates.
+/// Recorded responses of a real Docker engine (20.10.24, three managers and two workers), without certificates.
 enum RecordedSwarm {
     private static let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent().appending(
         path: "Recordings"
@@ -13,7 +13,7 @@ enum RecordedSwarm {
         try JSONValue(Data(contentsOf: folder.appending(path: "\(name).json")))
     }
 
-    /// The whole swarm at one moment.
+    /// The recorded nodes, services and tasks at one moment.
     static func state() throws -> SwarmState {
         SwarmState(
             nodes: try json("nodes-before").elements.map { SwarmNode(json: $0) },
@@ -28,7 +28,7 @@ enum RecordedSwarm {
 }
 
 extension SwarmState {
-    /// Changes one service's spec.
+    /// A copy in which the spec of the service `name` is changed.
     func changing(_ name: String, _ change: (inout JSONValue) -> Void) -> SwarmState {
         var state = self
         for index in state.services.indices where state.services[index].name == name {

@@ -3,9 +3,9 @@ import Testing
 
 @testable import Docker
 
-/// Services that were to leave a host, once whoever wanted that gives up or has died.
+/// Tests that temporary service constraints are reverted when a drain is cancelled or its process dies.
 struct RevertDrainTests {
-    /// `web` was sent away from w1, which somebody has paused.
+    /// A swarm in which `run` has added a constraint that moves `web` off w1. The host is paused by `owner`.
     private func drainingState(by run: String, pausedBy owner: String?) throws -> SwarmState {
         let state = try RecordedSwarm.state()
         let host = try #require(state.node(named: "w1"))

@@ -2,9 +2,9 @@ import Testing
 
 @testable import Docker
 
-/// What is looked after while a run follows its swarm.
+/// Tests the cleanup that a run does each time it observes the swarm.
 struct SwarmCleanupTests {
-    /// `web` was sent away from a host that has left the swarm since.
+    /// A swarm in which `web` has a constraint against a host that has since left the swarm.
     private func stateWithStaleConstraint() throws -> SwarmState {
         let spec = try TemporaryServiceChange.excluding(
             RecordedSwarm.service("web").spec,

@@ -4,7 +4,7 @@ import Testing
 
 @testable import Docker
 
-/// What `evenkeel doctor` says of a swarm.
+/// Tests what `evenkeel doctor` reports about a swarm.
 struct SwarmHealthChecksTests {
     private func problems(_ state: SwarmState, isTaken: Bool = false) -> [HealthProblem] {
         SwarmHealthChecks(state, nodes: SwarmSnapshotBuilder(state).cluster().nodes, isRunActive: isTaken).problems
@@ -14,7 +14,7 @@ struct SwarmHealthChecksTests {
         problems(state, isTaken: isTaken).map { "\($0.severity.rawValue) \($0.check) \($0.subject)" }
     }
 
-    /// A host of the recorded swarm, changed.
+    /// The recorded swarm with one host changed.
     private func state(_ host: String, _ change: (inout JSONValue) -> Void) throws -> SwarmState {
         var state = try RecordedSwarm.state()
         for index in state.nodes.indices where state.nodes[index].hostName == host { change(&state.nodes[index].json) }

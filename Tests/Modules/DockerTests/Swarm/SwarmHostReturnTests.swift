@@ -5,7 +5,7 @@ import Testing
 
 @testable import Docker
 
-/// Hosts on their way back to service, and whoever waits for them.
+/// Tests the return of hosts after maintenance, and the wait for them.
 struct SwarmHostReturnTests {
     private static let timeout: Duration = .seconds(300)
 
@@ -15,7 +15,7 @@ struct SwarmHostReturnTests {
         return FakeSwarm(state)
     }
 
-    /// What is said of the hosts that are not back; nil where all are.
+    /// Waits for the returning hosts. Returns the error about the hosts that are not back, or nil if all are.
     private func wait(for cluster: SwarmCluster) async throws -> String? {
         do {
             try await cluster.waitForReturningNodes()
@@ -41,7 +41,7 @@ struct SwarmHostReturnTests {
         #expect(swarm.now >= end && swarm.now.since(end) < .seconds(5))
     }
 
-    /// One task of `web` has no place but w1, and comes up with it.
+    /// A swarm in which w1 is drained, and one task of `web` is pending until w1 is back.
     private func awaited() throws -> FakeSwarm {
         let swarm = try swarm { $0.json["Spec"] = $0.spec(.drain, owner: "run-1") }
         swarm.change { state in

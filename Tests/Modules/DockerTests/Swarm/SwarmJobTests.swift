@@ -7,9 +7,9 @@ import Testing
 
 @testable import Docker
 
-/// Jobs: services whose tasks end.
+/// Tests Swarm jobs, which are services whose tasks run to completion.
 struct SwarmJobTests {
-    /// What `docker service create --mode replicated-job` makes, or `--mode global-job`, with one task.
+    /// A swarm with a one-task job, as `docker service create --mode replicated-job` or `--mode global-job` creates it.
     private func swarm(_ mode: String = "ReplicatedJob", on host: String = "w1") throws -> SwarmState {
         var state = try RecordedSwarm.state()
         let node = try #require(state.node(named: host)).id
@@ -56,7 +56,7 @@ struct SwarmJobTests {
         #expect(moves(plan(state, jobs: .wait(upTo: .seconds(60)))).count == 1)
     }
 
-    /// It has the host's name already, and starts once that takes tasks again.
+    /// Such a task is already assigned to the host, and starts once the host is active again.
     @Test func `a pending task that waits for its host does not count as running there`() throws {
         var state = try swarm("GlobalJob")
         state.tasks[state.tasks.count - 1].json["Status"]["State"] = .string("pending")
@@ -71,7 +71,7 @@ struct SwarmJobTests {
         let pod = PodID(namespace: "default", name: "nightly")
         #expect(try await cluster.evict(pod: pod, uid: "t-nightly") == .admitted)
         #expect(engines.stopped == ["c-nightly on w1"])
-        // An update would run the whole job again.
+        // The service is unchanged, because an update would run the whole job again.
         #expect(swarm.state.services == state.services)
     }
 
@@ -84,7 +84,7 @@ struct SwarmJobTests {
         let (host, web) = (
             try #require(state.node(named: "w1")), try #require(state.services.first { $0.name == "web" })
         )
-        // The only one of its service, and nothing else is there but the job.
+        // Keeps only one task of `web`, on the host, and the job's task.
         state.tasks.removeAll { $0.service != "s-nightly" && ($0.service != web.id || $0.slot != 1) }
         state.tasks[0].json["NodeID"] = .string(host.id)
         let swarm = FakeSwarm(state)
@@ -98,7 +98,7 @@ struct SwarmJobTests {
     }
 }
 
-/// Writes down what it is told to stop.
+/// Records the containers that it is asked to stop.
 private final class FakeHostContainerControl: HostContainerStopper {
     private let containers = Mutex<[String]>([])
     var stopped: [String] { containers.withLock(\.self) }
@@ -109,7 +109,7 @@ private final class FakeHostContainerControl: HostContainerStopper {
 }
 
 extension SwarmState {
-    /// As a run has it that has the host.
+    /// Pauses the host, as the cordon of a run does.
     fileprivate mutating func pause(_ name: String) {
         for index in nodes.indices where nodes[index].hostName == name {
             nodes[index].json["Spec"] = nodes[index].spec(.pause, owner: "run-1")

@@ -120,7 +120,7 @@ struct SwarmSnapshotBuilderTests {
                 state.tasks[index].json["NetworksAttachments"] = .array([.object(["Network": driver])])
             }
         }
-        // Two hosts have the plugin, one of them by its name with a tag.
+        // Two hosts have the plugin. One of them lists it with the tag `latest`.
         for (index, name) in [(0, "acme/driver"), (2, "acme/driver:latest"), (3, "acme/driver:other")] {
             let plugin = JSONValue.object(["Type": .string(type), "Name": .string(name)])
             let present = state.nodes[index].json["Description"]["Engine"]["Plugins"].elements
@@ -186,7 +186,7 @@ struct SwarmSnapshotBuilderTests {
         #expect(pod.evictionRisks.contains { $0.preventsProof })
     }
 
-    /// A rollback has used up the one earlier version that Docker keeps.
+    /// After a rollback, Docker has no earlier version left, so no rollback is suggested.
     @Test(arguments: [
         ("updating", "wait until it is over, or take it back with `docker service rollback web`"),
         (

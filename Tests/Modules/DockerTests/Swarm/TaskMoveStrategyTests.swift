@@ -93,7 +93,8 @@ struct TaskMoveStrategyTests {
         #expect(fitting.map(\.name) == [pod.node])
     }
 
-    /// What the plan says of the service `web`, which has a folder of its host, with these labels and constraints.
+    /// The snapshot warnings about the service `web` with a bind mount of `source`, and with these labels and
+    /// constraints.
     private func warnings(_ source: String, _ labels: [String: String], _ constraints: [String] = []) throws -> [String]
     {
         let state = try RecordedSwarm.state().changing("web") { spec in
@@ -107,7 +108,7 @@ struct TaskMoveStrategyTests {
     @Test func `the plan warns if a service leaves a folder of its host behind`() throws {
         let warning = "web keeps data in /srv/pg of its host"
         #expect(try warnings("/srv/pg", [:]).contains { $0.contains(warning) })
-        // Its people have said how it leaves, it cannot leave, or there is no data.
+        // There is no warning if a label sets the strategy, the task cannot move, or the mount has no data.
         for label in ["stay", "stop-first"] {
             #expect(try !warnings("/srv/pg", [TaskMoveStrategy.label: label]).contains { $0.contains(warning) })
         }

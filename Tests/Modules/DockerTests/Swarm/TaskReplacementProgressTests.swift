@@ -3,7 +3,7 @@ import Testing
 @testable import Docker
 
 struct TaskReplacementProgressTests {
-    /// A task of the first replica.
+    /// A task, by default of the first replica.
     private func task(_ host: String?, _ state: String, wanted: String = "running", slot: Int64 = 1) -> SwarmTask {
         SwarmTask(
             json: .object([

@@ -6,10 +6,10 @@ import Testing
 
 @testable import EvenkeelCommands
 
-/// The board in a browser, as colleagues open it; with `make conformance`.
+/// Tests the dashboard in a real browser. Runs with `make conformance`.
 @Suite(.serialized, .enabled(if: HeadlessBrowser.isEnabled, "make conformance installs the browser"))
 struct DashboardBrowserTests {
-    /// - Parameter body: gets the browser, and what the run is at.
+    /// - Parameter body: Receives the browser, and the run whose state it can change.
     private func watch(
         _ state: DashboardState,
         _ body: @escaping (HeadlessBrowser, FakeLiveRun) throws -> Void
@@ -30,7 +30,7 @@ struct DashboardBrowserTests {
         }
     }
 
-    /// Waits until the page says so.
+    /// Waits up to five seconds until `script` is true on the page.
     private func expect(_ script: String, in browser: HeadlessBrowser) throws {
         let waiting = """
             new Promise(done => { const end = Date.now() + 5000;
@@ -78,7 +78,7 @@ struct DashboardBrowserTests {
             try expect("document.getElementById('done').dataset.value == 2500", in: browser)
             liveRun.set(DashboardFixture.state(nodes: 5000, done: 2600))
             try expect("document.getElementById('done').dataset.value == 2600", in: browser)
-            // A frame that takes longer than a tenth of a second is seen to stutter.
+            // A frame that takes longer than 0.1 seconds is visible as stutter.
             let longest = """
                 new Promise(done => { let last = performance.now(), most = 0, count = 0;
                   requestAnimationFrame(function next(now) { most = Math.max(most, now - last); last = now;
@@ -90,7 +90,7 @@ struct DashboardBrowserTests {
         }
     }
 
-    /// For a person to look at, where `EVENKEEL_PICTURES` names a folder.
+    /// Saves a screenshot for manual review if `EVENKEEL_PICTURES` names a folder.
     private func saveScreenshot(_ browser: HeadlessBrowser, _ name: String) throws {
         guard let folder = ProcessInfo.processInfo.environment["EVENKEEL_PICTURES"] else { return }
         try browser.screenshot().write(to: URL(filePath: folder).appending(path: "\(name).png"))

@@ -4,11 +4,11 @@ import Synchronization
 
 @testable import EvenkeelCommands
 
-/// A run of some nodes, as a board sees it.
+/// Builds the dashboard state of a sample run.
 enum DashboardFixture {
     static let start = Instant(milliseconds: 1_797_700_000_000)
 
-    /// - Parameter done: nodes that are back; the next one is in maintenance.
+    /// - Parameter done: The number of finished nodes. The next node is in maintenance.
     static func state(
         nodes count: Int = 12,
         done: Int,
@@ -59,7 +59,7 @@ enum DashboardFixture {
     private static func moment(_ index: Int) -> Int64 { start.milliseconds + Int64(index) * 30_000 }
 }
 
-/// All that a client reads in answer to its request.
+/// The complete HTTP response that a client receives for `request`.
 func reply(to request: String, by serve: (PageRequest) async -> PageResponse) async -> String {
     let answer = await PageRequest.answer(to: request, serve)
     let text = Mutex(answer.head)
@@ -67,7 +67,7 @@ func reply(to request: String, by serve: (PageRequest) async -> PageResponse) as
     return text.withLock { $0 }
 }
 
-/// What a run is at, moved on by a test.
+/// A run whose dashboard state a test can change.
 final class FakeLiveRun: Sendable {
     private let present: Mutex<(state: DashboardState, report: String?)>
 

@@ -9,7 +9,7 @@ struct DashboardRequestHandlerTests {
         await reply(to: "GET \(path) HTTP/1.1\r\nHost: 127.0.0.1:7420\r\n\r\n") { await site.respond(to: $0) }
     }
 
-    /// What the events of a page say, each as its name and its data.
+    /// The server-sent events of the page, each with its name and data.
     private func events(_ site: DashboardRequestHandler) async -> [(name: String, data: String)] {
         await get("/s3cret/events", site).components(separatedBy: "\n\n").compactMap { block in
             let lines = block.components(separatedBy: "\n")

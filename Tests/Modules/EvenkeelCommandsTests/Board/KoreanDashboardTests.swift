@@ -3,9 +3,9 @@ import Reporting
 import TestSupport
 import Testing
 
-/// The board in Korean says what the one in English does.
+/// Checks that every text of the dashboard has a Korean translation.
 struct KoreanDashboardTests {
-    /// The files that write what a board shows, and where in them.
+    /// The source files that contain the dashboard's texts, each with the start and end of the relevant part.
     private static let sources = [
         (
             "Sources/CLI/EvenkeelCommands/Run/Output/RunLogFormatter.swift", "private func line(for event",
@@ -22,7 +22,7 @@ struct KoreanDashboardTests {
         let text = try Project.text(of: path)
         let first = try #require(text.firstRange(of: start))
         let part = text[first.upperBound...].prefix(upTo: try #require(text.firstRange(of: end)).lowerBound)
-        // What begins with a space goes on with another text.
+        // Skips literals that begin with a space, because they only continue another text.
         let lines = Self.literals(in: String(part)).filter { $0.count > 3 && $0.first != " " }
         #expect(lines.count > 10)
         for line in lines { #expect(KoreanPhrases.translation(of: line) != nil, "\u{201C}\(line)\u{201D}") }
@@ -36,7 +36,7 @@ struct KoreanDashboardTests {
         #expect(KoreanPhrases.translation(of: "the disk is full") == nil)
     }
 
-    /// The texts between quotes, each value in them as `x`.
+    /// The string literals in `source`, with each interpolation replaced by `x`.
     private static func literals(in source: String) -> [String] {
         var found: [String] = []
         var text: String?

@@ -5,7 +5,7 @@ import Testing
 @testable import EvenkeelCommands
 @testable import NodeAccess
 
-/// What `evenkeel doctor --ssh` concludes from what machines say.
+/// Tests the findings that `evenkeel doctor --ssh` derives from the reports of machines.
 struct ClusterDiagnosisTests {
     private static let now = Instant(milliseconds: 1_795_000_000_000)
 
@@ -15,7 +15,7 @@ struct ClusterDiagnosisTests {
         return diagnosis.findings
     }
 
-    /// What is found where a machine says this line.
+    /// Returns the findings for a machine that reports this line.
     private func findings(_ line: String) -> [ClusterDiagnosis.Entry] {
         findings(MachineHealthReport(facts: ["w-1": NodeFacts(line, sentAt: Self.now, receivedAt: Self.now)]))
     }
@@ -139,7 +139,7 @@ struct ClusterDiagnosisTests {
         )
     }
 
-    /// Its only container was stopped for a maintenance that has failed; of three others one is not there.
+    /// The only pod of `db` was stopped for a maintenance that failed. One of the three pods of `web` is missing.
     @Test func `a service that lacks pods is reported, and so is the cordoned host`() {
         let ids = ["db", "web"].map { WorkloadID(kind: "Service", namespace: "shop", name: $0) }
         var host = Node(name: "db-1", allocatable: Resources(cpu: 4000, pods: 10))

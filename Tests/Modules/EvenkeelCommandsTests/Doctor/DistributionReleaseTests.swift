@@ -2,7 +2,7 @@ import ClusterModel
 import Planning
 import Testing
 
-/// What k3s and RKE2 change in their own releases.
+/// Tests the findings for changes in releases of k3s and RKE2.
 struct DistributionReleaseTests {
     private func cluster(_ versions: [String], hasEtcd: Bool = true) -> Cluster {
         let roles = ["control-plane"] + (hasEtcd ? ["etcd"] : [])

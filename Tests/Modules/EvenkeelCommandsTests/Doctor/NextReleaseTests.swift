@@ -5,7 +5,7 @@ import Testing
 
 @testable import EvenkeelCommands
 
-/// `doctor` agrees with `plan upgrade` about the next minor.
+/// Checks that `doctor` and `plan upgrade` agree about the next minor version.
 struct NextReleaseTests {
     private static let now = Instant(milliseconds: 1_795_000_000_000)
     private static let servers = ["cp-1", "cp-2", "cp-3"]
@@ -45,7 +45,7 @@ struct NextReleaseTests {
         #expect(found.filter { $0.check == "next-release" }.map(\.severity) == [.warning])
     }
 
-    /// After a rollback, in a trial, and after an upgrade that has kept the flag.
+    /// The cases: after a rollback, during a trial, and after an upgrade that kept the flag.
     @Test(arguments: [("1.33.4", "1.33.4", "warning"), ("1.34.3", "1.33.4", "warning"), ("1.34.3", "1.34.3", "broken")])
     func `a control plane with an emulated version is named`(server: String, kubelet: String, severity: String) {
         var cluster = cluster(at: kubelet, etcd: "3.6.5")

@@ -5,7 +5,7 @@ import Testing
 
 @testable import EvenkeelCommands
 
-/// Neither `plan upgrade` nor `doctor` takes what it does not know for good news.
+/// Checks that `plan upgrade` and `doctor` report what they could not check, instead of treating it as fine.
 struct NotCheckedTests {
     private static let now = Instant(milliseconds: 1_795_000_000_000)
 

@@ -7,7 +7,7 @@ import Testing
 
 @testable import EvenkeelCommands
 
-/// The screen of `evenkeel plan`, laid out for terminals of several widths.
+/// Tests the output of `evenkeel plan` for several terminal widths.
 struct PlanTextRendererTests {
     private static let plans = ["small": plan(.small()), "fleet": plan(.large()), "blocked": plan(.blocked())]
 
@@ -30,11 +30,11 @@ struct PlanTextRendererTests {
         return PlanTextRenderer(plan: plan, notes: PlanNotes(), next: next, style: style).text
     }
 
-    /// - Returns: the number of lines.
+    /// - Returns: The number of lines.
     private func expectFit(_ name: String, _ style: TextLayoutOptions) throws -> Int {
         let text = Self.text(try #require(Self.plans[name]), style)
         let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
-        // A command is never broken, so that it can be copied.
+        // A command is never wrapped, so that the user can copy it.
         #expect(lines.filter { $0.count > style.width && !$0.contains("kubectl ") }.isEmpty)
         try GoldenFile.expect(
             text + "\n",
@@ -57,7 +57,7 @@ struct PlanTextRendererTests {
         for name in ["shop/debug-anna on w-1", "shop/debug-ben on w-2"] { #expect(text.contains(name), "\(text)") }
     }
 
-    /// Each of them needs another amount of room.
+    /// Each pod requests a different number of cores.
     @Test(arguments: [(false, 3), (true, 5)])
     func `pods with a shared cause are listed with their own shortfall`(isVerbose: Bool, expectedCount: Int) {
         let text = Self.text(Self.plan(.crowded()), TextLayoutOptions(isVerbose: isVerbose)).singleSpaced
@@ -108,7 +108,7 @@ struct PlanTextRendererTests {
         #expect(text.contains("let the PDB shop/es allow 2"), "\(text)")
     }
 
-    /// The only database lies on a disk of its node, as do twenty members of a search engine.
+    /// The only database pod is pinned to its node, and so are twenty members of a search cluster.
     @Test func `a full outage is listed before pods whose workload stays available`() throws {
         let text = Self.text(Self.plan(.nodeBound(["postgres"], members: 20))).singleSpaced
         let outage = try #require(text.firstRange(of: "StatefulSet shop/postgres is down for 2 min 30 s to 13 min"))
@@ -216,12 +216,12 @@ struct PlanTextRendererTests {
 }
 
 extension String {
-    /// As one line, however it was wrapped.
+    /// The text on one line, without its wrapping.
     fileprivate var singleSpaced: String { split(whereSeparator: \.isWhitespace).joined(separator: " ") }
 }
 
 extension Cluster {
-    /// Empty machines.
+    /// A cluster of nodes without pods.
     fileprivate init(_ names: [String], cpu: Int64 = 8000, cordoned: [String] = []) {
         let allocatable = Resources(cpu: cpu, memory: 1 << 34, ephemeralStorage: 1 << 34, pods: 40)
         var nodes = names.map { Node(name: $0, labels: ["kubernetes.io/hostname": $0], allocatable: allocatable) }
@@ -229,7 +229,7 @@ extension Cluster {
         self.init(nodes: nodes)
     }
 
-    /// One more workload, with a pod on each of these nodes and perhaps a budget.
+    /// Adds a workload with one pod on each of these nodes, and a PDB if `rule` is given.
     fileprivate func with(
         _ kind: String,
         _ name: String,
@@ -252,7 +252,7 @@ extension Cluster {
         return cluster
     }
 
-    /// Pods without a controller, by their node.
+    /// Adds pods without a controller. `debuggers` maps each node to the name suffix of its pod.
     private func with(debuggers: [String: String]) -> Cluster {
         withPods(pods + debuggers.map { Pod(id: PodID(namespace: "shop", name: "debug-\($1)"), node: $0) })
     }
@@ -260,7 +260,7 @@ extension Cluster {
     private static func pin(_ pod: inout Pod) { pod.nodeSelector = ["kubernetes.io/hostname": pod.node ?? ""] }
     private static let thirty = (1...30).map { "worker-\($0)" }
 
-    /// Workloads of one, two and three replicas, spread over nodes in turn.
+    /// A cluster with workloads of one, two and three replicas, spread over the nodes.
     private static func busy(_ names: [String], workloads count: Int, cordoned: [String] = []) -> Cluster {
         (0..<count).reduce(Cluster(names, cordoned: cordoned)) { cluster, number in
             let homes = (0...(number % 3)).map { names[(number * 5 + $0 * 11) % names.count] }
@@ -276,7 +276,7 @@ extension Cluster {
 
     fileprivate static func large() -> Cluster { busy((1...200).map { "node-\(10_000 + $0)" }, workloads: 300) }
 
-    /// Budgets that never allow an eviction, pods without a controller, and cordons of other people.
+    /// A cluster with PDBs that never allow an eviction, pods without a controller, and external cordons.
     fileprivate static func blocked() -> Cluster {
         busy(thirty, workloads: 40, cordoned: ["worker-29", "worker-30"])
             .with("Deployment", "imageproxy", on: thirty[2..<12], budget: .minAvailable(.percent(100)))
@@ -284,32 +284,32 @@ extension Cluster {
             .with(debuggers: ["worker-21": "anna", "worker-22": "ben", "worker-23": "kim"])
     }
 
-    /// Two workloads without a budget, of which one pod each is not ready; they may need a majority.
+    /// Two StatefulSets without a PDB, each with one unready pod. They may need a quorum.
     fileprivate static func unready() -> Cluster {
         Cluster(thirty).with("StatefulSet", "web", on: thirty) { $0.ready = $0.id.name != "web-5" }
             .with("StatefulSet", "api", on: thirty[9..<29]) { $0.ready = $0.id.name != "api-11" }
     }
 
-    /// Five machines of 16 cores, each with a pod that takes more than half of it.
+    /// Five nodes of 16 cores, each with a pod that requests more than half of them.
     fileprivate static func crowded() -> Cluster {
         zip(1..., ["a", "b", "c", "d", "e"]).reduce(Cluster((1...5).map { "w-\($0)" }, cpu: 16_000)) { cluster, app in
             cluster.with("Deployment", app.1, on: ["w-\(app.0)"]) { $0.requests.cpu = 8_000 + 1_000 * Int64(app.0) }
         }
     }
 
-    /// Two pods that may run on one machine only, of which their budget lets one be away.
+    /// Two pods that are pinned to one node, under a PDB that allows one disruption.
     fileprivate static func pinned() -> Cluster {
         Cluster(["w-1", "w-2"]).with("StatefulSet", "es", on: ["w-1", "w-1"], budget: .maxUnavailable(.count(1)), pin)
     }
 
-    /// Pods that may run on their own machine only: workloads of one pod each, and members of a larger one.
+    /// A cluster of pinned pods: a single-pod workload for each name, and one workload with `members` pods.
     fileprivate static func nodeBound(_ names: [String], members: Int) -> Cluster {
         let machines = (1...max(names.count, members)).map { "w-\($0)" }
         let search = Cluster(machines).with("StatefulSet", "es", on: machines.prefix(members), pin)
         return zip(names, machines).reduce(search) { $0.with("StatefulSet", $1.0, on: [$1.1], pin) }
     }
 
-    /// Three members of a database that Karpenter may not evict.
+    /// Three database pods with Karpenter's do-not-disrupt annotation.
     fileprivate static func doNotEvict() -> Cluster {
         let names = ["w-1", "w-2", "w-3"]
         return Cluster(names).with("StatefulSet", "mongodb", on: names) { $0.doNotEvictAnnotation = .doNotDisrupt }

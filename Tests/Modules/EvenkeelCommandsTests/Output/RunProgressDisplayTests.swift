@@ -9,7 +9,7 @@ import Testing
 
 @testable import EvenkeelCommands
 
-/// The living table and the lines above it, as characters.
+/// Tests the text of the live progress table and of the log lines above it.
 struct RunProgressDisplayTests {
     private static let start = Instant(milliseconds: 1_782_896_400_000)
 
@@ -49,7 +49,7 @@ struct RunProgressDisplayTests {
         tracker: watch
     )
 
-    /// One that has seen the whole run wait.
+    /// A tracker that has seen the run wait for a closed gate.
     private static var watch: RunProgressTracker {
         var watch = RunProgressTracker()
         let gate = RunWaitReason.gate(name: "smoke", reason: "", until: start)
@@ -82,7 +82,7 @@ struct RunProgressDisplayTests {
         var screen = LiveTableScreen()
         _ = screen.frame(history: [], table: ["0123456789", "abc"], in: TerminalSize(columns: 20, rows: 10))
         let frame = screen.frame(history: ["x"], table: [], in: TerminalSize(columns: 4, rows: 10))
-        // Three rows of four columns, and one.
+        // The first line has wrapped into three rows of four columns, and the second takes one row.
         #expect(frame == "\r\u{1B}[4A\u{1B}[Jx\n")
     }
 
@@ -106,7 +106,7 @@ struct RunProgressDisplayTests {
         #expect(lines(.unreadable(reason: "connection refused")) == [blind])
     }
 
-    /// What is written of these events, one each second.
+    /// The lines that are printed for these events, which come one per second.
     private func printedLines(
         _ events: [RunEvent],
         _ verbosity: Verbosity,
@@ -171,7 +171,7 @@ struct RunProgressDisplayTests {
     }
 }
 
-/// As much of a terminal as the frames use: lines, a cursor that goes up, and erasing below it.
+/// A minimal terminal emulator: it supports lines, moving the cursor up, and erasing below the cursor.
 private struct TestTerminal {
     private var rows: [String] = []
     private var row = 0

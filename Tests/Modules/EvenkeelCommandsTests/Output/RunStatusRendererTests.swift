@@ -6,7 +6,7 @@ import Testing
 
 @testable import EvenkeelCommands
 
-/// The screen of `evenkeel status`, laid out for terminals of several widths.
+/// Tests the output of `evenkeel status` for several terminal widths.
 struct RunStatusRendererTests {
     private static let start = Instant(milliseconds: 1_782_896_400_000)
 
@@ -20,7 +20,8 @@ struct RunStatusRendererTests {
         estimate: TimeEstimate(low: 3600, high: 14_400)
     )
 
-    /// A run that has served two nodes and has a third one drained.
+    /// The history of a run in the state that `name` selects. In most states, two nodes are done and a third is
+    /// drained.
     private static func history(_ name: String) -> RunHistory {
         func served(_ number: Int) -> [RunEvent] {
             let node = "worker-\(number)"

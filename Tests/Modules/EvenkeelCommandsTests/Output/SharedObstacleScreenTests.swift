@@ -4,7 +4,7 @@ import Testing
 
 @testable import EvenkeelCommands
 
-/// The screen of an upgrade whose whole control plane has an obstacle.
+/// Tests the plan output for an upgrade in which the whole control plane has the same obstacle.
 struct SharedObstacleScreenTests {
     private static let servers = ["cp-1", "cp-2", "cp-3"]
 

@@ -2,7 +2,7 @@ import ClusterModel
 import Simulation
 import Testing
 
-/// A workplace beside a practice cluster: what others see of that cluster, and what they do to it.
+/// A working folder with a fake cluster. Tests use it to inspect and change the cluster as another client would.
 protocol ClusterFixture: CommandWorkspace {
     var server: FakeAPIServer { get }
 }
@@ -11,7 +11,7 @@ extension ClusterFixture {
     static var lease: String { "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/evenkeel" }
     static var databaseBudget: String { "/apis/policy/v1/namespaces/data/poddisruptionbudgets/postgres" }
 
-    /// Runs `body` while the cluster answers, with a kubeconfig for it in the folder.
+    /// Runs `body` while the fake API server is running. Writes its kubeconfig to the folder.
     func serve(_ body: (Self) async throws -> Void) async throws {
         try await withThrowingTaskGroup(of: Void.self) { [server] group in
             defer { group.cancelAll() }
@@ -36,12 +36,12 @@ extension ClusterFixture {
     func isDeleted(_ name: String) async -> Bool { await node(name).at("code") == 404 }
     func annotations(of name: String) async -> FakeAPIJSONValue { await node(name).at("metadata.annotations") }
 
-    /// Whether a node has the taint that tells the cluster that its machine is off.
+    /// True if the node has the `node.kubernetes.io/out-of-service` taint.
     func isOutOfService(_ name: String) async -> Bool {
         await node(name).at("spec.taints.key").strings.contains("node.kubernetes.io/out-of-service")
     }
 
-    /// Nodes that the scheduler may not use at present.
+    /// Returns the sorted names of the cordoned nodes.
     func cordoned() async -> [String] {
         await nodes().filter { $0.at("spec.unschedulable") == true }.compactMap { $0.at("metadata.name").string }
             .sorted()
@@ -58,7 +58,7 @@ extension ClusterFixture {
         await server.withCluster { $0.objects(.event).map(\.object).filter { $0.at("reason").string == reason } }
     }
 
-    /// Successful writes to anything but the lease.
+    /// Returns the successful write requests, except those for Leases.
     func writes() async -> [String] {
         await server.withCluster { cluster in
             cluster.auditLog
@@ -79,22 +79,22 @@ extension ClusterFixture {
         await patch(node, ["spec": ["unschedulable": .bool(isCordoned)]])
     }
 
-    /// As if the lease of a machine that is gone had run out.
+    /// Deletes the Lease, as if its holder had died and the Lease had expired.
     func releaseLease() async { await send("DELETE", Self.lease) }
 
-    /// A pod cannot go while somebody's finalizer holds it.
+    /// Adds or removes a finalizer that blocks the deletion of the pod.
     func hold(_ pod: String, _ holds: Bool = true) async {
         let path = "/api/v1/namespaces/\(pod.hasPrefix("postgres") ? "data" : "shop")/pods/\(pod)"
         await send("PATCH", path, ["metadata": ["finalizers": holds ? ["example.com/hold"] : []]])
     }
 
-    /// The API servers have this version, and behave as that one.
+    /// Sets the version of the API servers and, optionally, their emulated version.
     func setServerVersion(_ version: Version, as behaviour: Version? = nil) async {
         await server.withCluster { ($0.options.serverVersion, $0.options.emulatedVersion) = (version, behaviour) }
     }
 }
 
-/// A practice cluster without machines. Every command gets its kubeconfig as an option.
+/// A fake cluster without SSH hosts. Every command gets its kubeconfig as an option.
 struct APIOnlyFixture: ClusterFixture {
     let scratch: ScratchFolder
     let server: FakeAPIServer
@@ -112,7 +112,7 @@ struct APIOnlyFixture: ClusterFixture {
 }
 
 extension FakeKubernetes {
-    /// With a node that has been cut off for long.
+    /// Returns a copy in which the node has been unreachable for 60 seconds.
     func withUnreachableNode(_ node: String) -> FakeKubernetes {
         var cluster = self
         cluster.setReachable(node: node, false)
@@ -120,7 +120,7 @@ extension FakeKubernetes {
         return cluster
     }
 
-    /// With more objects, and at rest again.
+    /// Returns a copy with these objects added, after the controllers have finished reacting.
     func adding(_ objects: [FakeAPIObject]) -> FakeKubernetes {
         var cluster = self
         cluster.create(objects)

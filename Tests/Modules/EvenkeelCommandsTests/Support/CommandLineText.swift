@@ -1,13 +1,13 @@
 import Foundation
 
-/// A command line as it stands in a text.
+/// An `evenkeel` command line found in a text.
 struct CommandLineText: CustomStringConvertible {
     var place: String
     var text: String
 
     var description: String { "\(place): \(text)" }
 
-    /// The lines that call the program, each with those that it goes on in.
+    /// Finds the lines that call `evenkeel`, and joins their continuation lines.
     static func all(in lines: [(place: String, text: String)]) -> [CommandLineText] {
         var found: [CommandLineText] = []
         var isOpen = false
@@ -26,7 +26,7 @@ struct CommandLineText: CustomStringConvertible {
         return found
     }
 
-    /// The program and its subcommands, as `evenkeel plan maintenance`.
+    /// The program and its subcommands, for example `evenkeel plan maintenance`.
     var command: String {
         let paths = Set(HelpTests.entries.map(\.path))
         var path: [String] = []
@@ -37,13 +37,13 @@ struct CommandLineText: CustomStringConvertible {
         return path.joined(separator: " ")
     }
 
-    /// The names of its options, without those of a command that it runs elsewhere.
+    /// The option names of the command. Options after `--` belong to another command and are not included.
     var options: Set<String> {
         let own = words.prefix { $0 != "--" }.filter { $0.hasPrefix("--") }
         return Set(own.map { String($0.prefix { $0 != "=" }) })
     }
 
-    /// As a shell takes them, up to a pipe, a redirection or a comment.
+    /// The words as a shell splits them, up to the first pipe, redirection or comment.
     var words: [String] {
         var words: [String] = []
         var word: String?

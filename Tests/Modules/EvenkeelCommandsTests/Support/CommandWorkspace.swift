@@ -2,7 +2,7 @@ import Foundation
 import Simulation
 import Testing
 
-/// A folder in which a person types commands. A line is what follows `evenkeel`, with quotes as a shell takes them.
+/// A folder in which a test runs commands. A `line` is the text after `evenkeel`, with shell quoting.
 protocol CommandWorkspace: Sendable {
     var scratch: ScratchFolder { get }
     var tool: EvenkeelProcess { get }
@@ -11,7 +11,7 @@ protocol CommandWorkspace: Sendable {
 extension CommandWorkspace {
     var tool: EvenkeelProcess { EvenkeelProcess(folder: scratch.folder) }
 
-    /// Runs a command and expects its exit code; any, where that is nil.
+    /// Runs a command and expects this exit code. Nil accepts any exit code.
     @discardableResult
     func run(
         _ line: String,
@@ -23,7 +23,7 @@ extension CommandWorkspace {
         return code.map { result.ends(.exited($0), sourceLocation: sourceLocation) } ?? result
     }
 
-    /// Runs a command, and hands over each line of its progress as it comes.
+    /// Runs a command and passes each progress line to `each` as it arrives.
     @discardableResult
     func follow(
         _ line: String,
@@ -38,7 +38,7 @@ extension CommandWorkspace {
         return result.ends(.exited(code), sourceLocation: sourceLocation)
     }
 
-    /// Runs a command, and acts once: at the first line of its progress that has this text.
+    /// Runs a command, and calls `act` once, at the first progress line that contains this text.
     @discardableResult
     func intervene(
         with line: String,
@@ -56,7 +56,7 @@ extension CommandWorkspace {
         return result.says(text, sourceLocation: sourceLocation)
     }
 
-    /// `kill -9`, right after the n-th line of the command's progress that has this text.
+    /// Runs a command, and sends SIGKILL after the n-th progress line that contains this text.
     @discardableResult
     func kill(
         _ line: String,
@@ -72,7 +72,7 @@ extension CommandWorkspace {
         return result.ends(.signaled(9), sourceLocation: sourceLocation)
     }
 
-    /// Runs lines of shell that have to succeed; `$0` is the program.
+    /// Runs a shell script that must succeed. `$0` is the built program.
     @discardableResult
     func shell(
         _ script: String,
@@ -90,13 +90,13 @@ extension CommandWorkspace {
         try scratch.write(result.output, to: "plan.json")
     }
 
-    /// Adds lines to the settings.
+    /// Appends lines to the settings file.
     func configure(_ lines: String) throws {
         try scratch.write(((try? scratch.text("evenkeel.yaml")) ?? "") + lines + "\n", to: "evenkeel.yaml")
     }
 }
 
-/// Expectations that can be chained. A command *says* on standard error, and *prints* on standard output.
+/// Chainable expectations. `says` checks standard error, and `prints` checks standard output.
 extension EvenkeelProcess.CommandOutput {
     var transcript: Comment { "\(command): \(status)\n\(output)\(errors)" }
 
@@ -114,7 +114,7 @@ extension EvenkeelProcess.CommandOutput {
         return self
     }
 
-    /// Says one line and no more, with all of these in it.
+    /// Expects exactly one line on standard error, which contains all of these texts.
     @discardableResult
     func complains(_ clues: String..., sourceLocation: SourceLocation = #_sourceLocation) -> Self {
         #expect(errorLines.count == 1 && errors.hasPrefix("evenkeel: "), transcript, sourceLocation: sourceLocation)
@@ -134,7 +134,7 @@ extension EvenkeelProcess.CommandOutput {
         return self
     }
 
-    /// Neither prints nor says any of these.
+    /// Expects that none of these texts is in standard output or standard error.
     @discardableResult
     func omits(_ texts: String..., sourceLocation: SourceLocation = #_sourceLocation) -> Self {
         for text in texts { #expect(!(output + errors).contains(text), transcript, sourceLocation: sourceLocation) }
@@ -147,7 +147,7 @@ extension String {
 }
 
 extension FakeAPIJSONValue {
-    /// What is at a path such as `nodes.phase`, or null. Through an array, the path leads to that of each element.
+    /// Returns the value at a path such as `nodes.phase`, or null. For an array, the path is applied to each element.
     func at(_ path: String) -> FakeAPIJSONValue { path.split(separator: ".").reduce(self) { $0.pick(String($1)) } }
 
     private func pick(_ key: String) -> FakeAPIJSONValue {
@@ -157,6 +157,6 @@ extension FakeAPIJSONValue {
     var items: [FakeAPIJSONValue] { array ?? [] }
     var strings: [String] { items.compactMap(\.string) }
 
-    /// Not a number where it is none, so that no comparison holds.
+    /// The numeric value. NaN if the value is not a number, so that comparisons fail.
     var doubleOrNaN: Double { if case .number(let value) = self { value } else { integer.map(Double.init) ?? .nan } }
 }

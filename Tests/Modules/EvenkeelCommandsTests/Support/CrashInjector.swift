@@ -2,9 +2,10 @@ import Foundation
 import Subprocess
 import Testing
 
-/// Kills the built program right before its n-th effect on the world: a file that gets its name or goes, a folder, a process.
+/// Kills the built program just before its n-th side effect: renaming or removing a file, creating or removing a
+/// folder, starting a process.
 ///
-/// A small library does it that is loaded before the C library. The program's own children are left alone.
+/// This uses a small `LD_PRELOAD` library. Child processes of the program are not affected.
 struct CrashInjector {
     private static let path = ProcessInfo.processInfo.environment["PATH"] ?? ""
     private let library: String
@@ -40,7 +41,7 @@ struct CrashInjector {
         try await scratch.shell("PATH='\(Self.path)' cc -shared -fPIC -o kill.so kill.c -ldl")
     }
 
-    /// What makes a program end before its effect of this number, counted from 1.
+    /// Returns the environment variables that kill a program before the side effect with this number, counted from 1.
     func variables(before effect: Int) -> [Environment.Key: String] {
         ["LD_PRELOAD": library, "KILL_BEFORE": "\(effect)"]
     }

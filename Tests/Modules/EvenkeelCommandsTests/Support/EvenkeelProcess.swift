@@ -3,7 +3,7 @@ import Subprocess
 import SystemPackage
 import Testing
 
-/// The built program, called as a person calls it: a process of its own with its real output and exit code.
+/// Runs the built `evenkeel` program as a separate process, and captures its output and exit code.
 struct EvenkeelProcess: Sendable {
     enum ProcessExitStatus: Hashable, Sendable {
         case exited(Int32)
@@ -26,13 +26,13 @@ struct EvenkeelProcess: Sendable {
         var errorLines: [Substring] { errors.split(separator: "\n") }
     }
 
-    /// Where it runs; its own settings and state are out of reach.
+    /// The working folder. The program cannot reach the real user's settings and state.
     var folder: String
-    /// What its environment has besides, or instead.
+    /// Environment variables that are added to the defaults or override them.
     var variables: [Environment.Key: String] = [:]
-    /// Another program than the one that was built.
+    /// The path of a program to run instead of the built one.
     var program: String?
-    /// What every command gets after its own arguments.
+    /// Options that are appended to every command.
     var options: [String] = []
 
     func run(_ arguments: [String], input: String = "") async throws -> CommandOutput {
@@ -54,7 +54,7 @@ struct EvenkeelProcess: Sendable {
         )
     }
 
-    /// Runs it and hands over each line of its standard error as it comes, until `kill` answers true: then it is killed.
+    /// Runs the program and passes each line of standard error to `kill`. Sends the signal when `kill` returns true.
     func run(
         _ arguments: [String],
         with signal: Signal = .kill,
@@ -89,7 +89,7 @@ struct EvenkeelProcess: Sendable {
         )
     }
 
-    /// Runs a line of shell in which `$0` is the program.
+    /// Runs a shell script in which `$0` is the built program.
     func shell(_ script: String) async throws -> CommandOutput {
         try await EvenkeelProcess(folder: folder, variables: variables, program: "/bin/sh").run([
             "-c", script, try Self.path,
@@ -98,7 +98,7 @@ struct EvenkeelProcess: Sendable {
 
     private var executable: Executable { get throws { .path(FilePath(try program ?? Self.path)) } }
 
-    /// The built program.
+    /// The path of the built program.
     static var path: String {
         get throws {
             let tests = URL(fileURLWithPath: "/proc/self/exe").resolvingSymlinksInPath()

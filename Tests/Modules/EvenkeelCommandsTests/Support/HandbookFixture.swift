@@ -6,14 +6,15 @@ import Subprocess
 import TestSupport
 import Testing
 
-/// The site that the pages tell of: three control-plane nodes, ten workers and a new machine.
+/// The cluster that the handbook describes: three control-plane nodes, ten workers and a new machine.
 ///
-/// `evenkeel` is on the path, and the built-in playbooks are replaced by files
-/// with other steps: they change the node's version in the practice cluster, and no machine.
+/// `evenkeel` is on the `PATH`. Harmless files replace the built-in playbooks: they only change the node's version in
+/// the fake cluster.
 struct HandbookFixture: Sendable {
     let scratch: ScratchFolder
     let server: FakeAPIServer
-    /// What `init` has to be told here, since `ssh` reads the settings of the real home only.
+    /// The SSH options for `evenkeel init`. They are needed because `ssh` reads its configuration only from the real
+    /// home folder.
     let login: String
 
     private static let controlPlane = (1...3).map { "cp-\($0)" }
@@ -96,7 +97,8 @@ struct HandbookFixture: Sendable {
             atPath: scratch.path("bin/evenkeel"),
             withDestinationPath: try EvenkeelProcess.path
         )
-        // Debian's bash reads this for commands that come over SSH: a machine without a kubelet has nothing to ask.
+        // Debian's bash reads `.bashrc` for SSH commands. The test machine has no kubelet, so `systemctl` is faked
+        // here.
         try scratch.write("systemctl() { echo active; }\n", to: ".bashrc")
         let api = try await server.address
         try scratch.write(
@@ -109,14 +111,14 @@ struct HandbookFixture: Sendable {
             to: "bin/api"
         )
         try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: scratch.path("bin/api"))
-        // A file comes before the built-in playbook of its name, which would patch and reboot this machine.
+        // A file overrides the built-in playbook of the same name, which would patch and reboot the test machine.
         for name in PlaybookCatalog.names {
             let text = Self.harmless(try #require(try PlaybookCatalog.playbook(named: name)), in: scratch)
             for file in [name, "playbooks/\(name).yaml"] { try scratch.write(text, to: file) }
         }
     }
 
-    /// The playbook's name and inputs, with a step that only the practice cluster feels.
+    /// Returns a playbook with the same name and inputs, whose only step changes just the fake cluster.
     private static func harmless(_ playbook: Playbook, in scratch: ScratchFolder) -> String {
         let inputs = playbook.inputs.map { "\($0.name): {required: \($0.required), secret: \($0.secret)}" }
         return """
@@ -133,19 +135,19 @@ struct HandbookFixture: Sendable {
             """
     }
 
-    /// The API servers have this version, and behave as that one.
+    /// Sets the version of the API servers and, optionally, their emulated version.
     func serve(_ version: Version, as behaviour: Version? = nil) async {
         await server.withCluster { cluster in
             (cluster.options.serverVersion, cluster.options.emulatedVersion) = (version, behaviour)
         }
     }
 
-    /// What a reader types.
+    /// Runs shell commands from the handbook, as a reader would type them.
     func type(_ script: String) async throws -> EvenkeelProcess.CommandOutput {
         try await tool.shell(script.replacing("evenkeel init", with: "evenkeel init \(login)"))
     }
 
-    /// The same, where it has to succeed.
+    /// Runs shell commands, and throws if one fails.
     func shell(_ script: String) async throws {
         let result = try await type("set -e\n\(script)")
         guard result.status == .exited(0) else {

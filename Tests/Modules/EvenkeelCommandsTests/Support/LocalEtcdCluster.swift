@@ -5,16 +5,16 @@ import SystemPackage
 import TestSupport
 import Testing
 
-/// Three real members of etcd, `cp-1` to `cp-3`, each on an address of the loopback, and an sshd that stands for their machines.
+/// Three real etcd members, `cp-1` to `cp-3`, on loopback addresses. One sshd simulates their machines.
 struct LocalEtcdCluster: Sendable {
     static let addresses = (1...3).map { "127.0.79.\($0)" }
 
     let scratch: ScratchFolder
 
-    /// Runs `body` beside them, with settings for the logins in the folder.
+    /// Runs `body` while the members are running. Writes the SSH settings to the folder.
     static func with(_ scratch: ScratchFolder, _ body: (LocalEtcdCluster) async throws -> Void) async throws {
         try scratch.write(localMember, to: "bin/curl", mode: 0o755)
-        // On its own machine each member is at 127.0.0.1.
+        // Each member must be reachable at 127.0.0.1 from its own machine.
         let session = try FakeMachineIdentity.forcedCommand(for: addresses, in: scratch.folder)
         let rules = addresses.map { address in
             """
@@ -73,7 +73,7 @@ struct LocalEtcdCluster: Sendable {
         wait
         """
 
-    /// Only a member that has a leader answers a read.
+    /// A script that retries a read until it succeeds. A member answers reads only if it has a leader.
     private static let waitForLeader = """
         for attempt in $(seq 1 300); do
             curl --silent --max-time 2 --data '{"key":"AA=="}' http://127.0.79.1:2379/v3/kv/range | grep -q header && break
@@ -81,12 +81,12 @@ struct LocalEtcdCluster: Sendable {
         done
         """
 
-    /// The machine of this member is gone, and the others have noticed.
+    /// Kills this member and waits until the remaining members have a leader.
     func kill(_ number: Int) async throws {
         try await scratch.shell("kill -9 $(cat member-\(number)); \(Self.waitForLeader)")
     }
 
-    /// The members' names, as the first one knows them.
+    /// Returns the member names, as `cp-1` reports them.
     func names() async throws -> [String] {
         let list = "curl --silent --data '{}' http://127.0.79.1:2379/v3/cluster/member/list"
         return try await scratch.shell(list).json.at("members.name").strings.sorted()

@@ -8,7 +8,7 @@ import Testing
 ///
 /// One of those folders is the state folder `state`.
 struct OldReleaseFixture: ClusterFixture {
-    /// A daily window, counted in minutes from the start of the test.
+    /// A daily maintenance window, given in minutes from the start of the test.
     struct Window {
         var text: String
         var closing: Instant
@@ -23,10 +23,10 @@ struct OldReleaseFixture: ClusterFixture {
 
     let scratch: ScratchFolder
     let server: FakeAPIServer
-    /// Where the sshd listens.
+    /// The port of the sshd.
     let port: Int
 
-    /// The demo's seed gives the cluster and its nodes the identities that the records have.
+    /// With the demo's seed, the cluster and its nodes get the same UIDs as in the stored records.
     private static let seed: UInt64 = 1
 
     static func with(state: String, _ body: (OldReleaseFixture) async throws -> Void) async throws {
@@ -47,18 +47,18 @@ struct OldReleaseFixture: ClusterFixture {
         }
     }
 
-    /// Replaces the settings with the way to the cluster and these lines.
+    /// Overwrites the settings file with the connection settings and these lines.
     func writeSettings(_ lines: String) throws {
         let login = "user: \(NSUserName()), port: \(port), identity: client_key, knownHosts: known_hosts, become: none"
         let text = "cluster: practice\nkubernetes: {kubeconfig: kubeconfig}\nssh: {\(login)}\n\(lines)\n"
         try scratch.write(text, to: "evenkeel.yaml")
     }
 
-    /// What `evenkeel status` knows.
+    /// Returns the JSON output of `evenkeel status`.
     func status() async throws -> FakeAPIJSONValue {
         try await run("status --output json --state-dir state", exits: nil).json
     }
 
-    /// The requests that have evicted a pod.
+    /// Returns the successful eviction requests.
     func evictions() async -> [String] { await writes().filter { $0.hasSuffix("/eviction") } }
 }

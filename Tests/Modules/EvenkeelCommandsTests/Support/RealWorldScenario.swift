@@ -3,34 +3,34 @@ import TestSupport
 import Testing
 import Yams
 
-/// A situation from the field: files as people have them, commands as people type them, and what is right.
+/// A real-world scenario: the user's files, the user's commands, and the expected results.
 ///
-/// Each is a folder in `Field` with a `case.yaml`; the other files there are what its commands find.
+/// Each scenario is a folder in `Field` with a `case.yaml`. The other files in the folder are inputs of the commands.
 struct RealWorldScenario: Decodable {
-    /// Where it was reported; nil for what many have.
+    /// The source of the report. Nil for a common situation.
     let source: String?
     let situation: String
     let runs: [ExpectedCommandResult]
 
-    /// A command, and what must be in its result. Of a plan, what is not named here may be as it is.
+    /// A command and its expected result. Parts of a plan that are not listed here are not checked.
     final class ExpectedCommandResult: Decodable {
-        /// A line of shell.
+        /// A shell command line.
         let run: String?
         let exit: Int32?
-        /// All nodes that the plan takes out of service, and all that have an obstacle.
+        /// All nodes in the plan, and all nodes that have an obstacle.
         let planned, blocked: [String]?
-        /// Nodes of which no two are out at the same time.
+        /// No two of these nodes may be out of service at the same time.
         let apart: [String]?
-        /// The node that leaves after all others.
+        /// The node that must be drained last.
         let last: String?
-        /// `POD FROM TO`.
+        /// The expected pod moves, each as `POD FROM TO`.
         let moves: [String]?
-        /// `RULE SUBJECT`, or `RULE` alone; the subject is a node, a pod, a workload or a budget.
+        /// Each entry is `RULE SUBJECT` or only `RULE`. The subject is a node, a pod, a workload or a PDB.
         let findings, noFindings: [String]?
-        /// All findings that are warnings.
+        /// All findings with the severity warning.
         let warnings: [String]?
         let says, neverSays: [String]?
-        /// What is right, but does not hold yet; it has the reason as `because`.
+        /// Expectations that are correct but do not pass yet. Their `because` field gives the reason.
         let notYet: ExpectedCommandResult?
         let because: String?
     }
@@ -53,7 +53,7 @@ struct RealWorldScenario: Decodable {
         }
     }
 
-    /// A misspelt key would be an expectation that cannot fail: it is refused.
+    /// Rejects unknown keys, because an expectation with a misspelled key could never fail.
     private static func requireKnownKeys(_ node: Yams.Node?, of value: Any) throws {
         let keys = Set(node?.mapping?.keys.compactMap(\.string) ?? [])
         let unknown = keys.subtracting(Mirror(reflecting: value).children.compactMap(\.label))

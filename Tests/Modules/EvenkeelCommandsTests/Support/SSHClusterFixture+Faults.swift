@@ -3,7 +3,7 @@ import GRDB
 import Simulation
 import Testing
 
-/// What happens to the cluster and to files while a run goes on.
+/// Injects failures into the cluster and into files during a run.
 extension SSHClusterFixture {
     /// A step that waits until the test opens its gate.
     static let waiting = #"""
@@ -13,7 +13,7 @@ extension SSHClusterFixture {
         echo "$NODE" >> "$SERVICED"
         """#
 
-    /// Runs a command on a site whose step is ``waiting``, and acts while the first node, which `act` gets, is out.
+    /// Runs a command whose playbook step is `waiting`. Calls `act` with the first drained node while its step waits.
     @discardableResult
     func whileStepWaits(
         in line: String = "run plan.json",
@@ -30,39 +30,39 @@ extension SSHClusterFixture {
 
     func setReady(_ node: String, _ ready: Bool) async { await server.withCluster { $0.setReady(node: node, ready) } }
 
-    /// The machine goes down, and everybody sees at once that its pods are not ready.
+    /// Takes the machine down for an hour. Its pods become not ready immediately.
     func takeDown(_ node: String) async { await server.withCluster { $0.reboot(node: node, duration: .seconds(3600)) } }
     func bringBack(_ node: String) async { await server.withCluster { $0.setReachable(node: node, true) } }
 
-    /// These nodes run this release now.
+    /// Sets the kubelet version of these nodes.
     func setKubelet(_ version: String, on nodes: [String] = workers) async {
         await server.withCluster { for node in nodes { $0.setKubeletVersion(node: node, version: version) } }
     }
 
-    /// New pods do not start while their images cannot be pulled.
+    /// Blocks or unblocks the start of new pods, as if their images could not be pulled.
     func holdStarts(_ holds: Bool) async {
         let waiting = await server.withCluster { cluster in
             cluster.options.startDelay = holds ? .seconds(3600) ... .seconds(3600) : Self.startDelay
             return cluster.objects(.pod).filter { $0.object.at("status.phase") == "Pending" }.map(\.key)
         }
-        // Their controllers make them anew.
+        // Delete the Pending pods, so that their controllers recreate them with the new delay.
         for pod in waiting { await send("DELETE", "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)") }
     }
 
-    /// The folder with the cluster's record, where nobody has named one.
+    /// The default state folder of the cluster.
     static let record = "state/evenkeel/practice"
     static let journal = "\(record)/journal.sqlite"
 
-    /// Runs a statement on the journal behind its back.
+    /// Runs an SQL statement directly on the journal.
     ///
-    /// Whoever closes it last brings what a killed process wrote into the file itself.
+    /// Closing the last connection also moves the write-ahead log of a killed process into the database file.
     func touchJournal(_ statement: String = "PRAGMA user_version") throws {
         let queue = try DatabaseQueue(path: scratch.path(Self.journal))
         try queue.write { try $0.execute(sql: statement) }
         try queue.close()
     }
 
-    /// Flips one bit in every page but the first, as a dying disk may.
+    /// Flips one bit in every page of the journal except the first, as a failing disk might.
     func damageJournal() throws {
         try touchJournal()
         var bytes = try scratch.data(Self.journal)
@@ -72,7 +72,7 @@ extension SSHClusterFixture {
     }
 }
 
-/// Holds the playbook's step until it is opened.
+/// Blocks the playbook's step until `open()` is called.
 struct StepGate {
     private let scratch: ScratchFolder
     private let pipe: FileHandle
@@ -80,7 +80,7 @@ struct StepGate {
     init(_ scratch: ScratchFolder) throws {
         self.scratch = scratch
         mkfifo(scratch.path("gate"), 0o600)
-        // Open at both ends, so that neither side waits for the other.
+        // Open the FIFO for reading and writing, so that neither side blocks when it opens the FIFO.
         pipe = try FileHandle(forUpdating: URL(fileURLWithPath: scratch.path("gate")))
     }
 

@@ -1,13 +1,13 @@
 import Foundation
 import Testing
 
-/// A practice cluster whose settings take orders, and people who sign them.
+/// Helpers for a remote agent that accepts signed orders, and for the people who sign them.
 extension SSHClusterFixture {
-    /// Where the reports of this site come in.
+    /// The folder that receives the reports of this site.
     static let reports = "reports/customer-a"
     static let pollOnce = "agent --once --state-dir state"
 
-    /// Runs `body` at a site that takes orders from the folder `orders`, or from the repository `box.git`.
+    /// Runs `body` with an agent that fetches orders from the folder `orders` or from the repository `box.git`.
     static func takingOrders(
         from: String = "orders",
         script: String = countingScript,
@@ -20,7 +20,8 @@ extension SSHClusterFixture {
         }
     }
 
-    /// Kim and Lee may sign orders, both of them must, and Mallory may not. The first look tells the cluster's identity.
+    /// Configures the agent: Kim and Lee must both sign each order, and Mallory may not sign. The first poll reports
+    /// the cluster's identity.
     func takeOrders(from: String = "orders", reports: String = "reports") async throws {
         let script = """
             mkdir -p orders
@@ -35,7 +36,9 @@ extension SSHClusterFixture {
         try await pollOnce()
     }
 
-    /// - Parameter site: the options that say which site it is for.
+    /// Creates an order and signs it.
+    ///
+    /// - Parameter site: the options that select the target site.
     func order(
         _ file: String,
         _ what: String = "plan.json",
@@ -47,7 +50,8 @@ extension SSHClusterFixture {
         for name in signers { try await run("order sign \(file) --key \(name)", sourceLocation: sourceLocation) }
     }
 
-    /// Writes `next`, a program that is no other than ours but has a digest of its own. It notes each start in `next.log`.
+    /// Writes `next`, a wrapper around the built program with a different digest. The wrapper logs each start in
+    /// `next.log`.
     func writeProgram(_ body: String = #"exec "$PROGRAM" "$@""#) throws {
         let lines = [
             "#!/bin/sh", "PROGRAM='\(try EvenkeelProcess.path)'", "echo \"$*\" >> '\(scratch.path("next.log"))'", body,
@@ -55,13 +59,13 @@ extension SSHClusterFixture {
         try scratch.write(lines.joined(separator: "\n") + "\n", to: "next")
     }
 
-    /// Puts a bundle that makes `next` the agent's program into the folder that the agent looks at.
+    /// Puts a bundle into the orders folder that updates the agent's program to `next`.
     func orderSelfUpdate(within limit: String = "60s") async throws {
         try await order("1.order", "--action renew --program next --report-within \(limit)")
         try await run("bundle 1.order --file orders/1.bundle")
     }
 
-    /// Brings what lies in `work` to the branch that the agent looks at.
+    /// Commits the files in `work` and pushes them to the branch that the agent polls.
     func pushOrders() async throws {
         try await shell("cd work && git add . && git commit --quiet -m order && git push --quiet ../box.git orders")
     }
@@ -74,13 +78,13 @@ extension SSHClusterFixture {
         try await run(Self.pollOnce, exits: code, sourceLocation: sourceLocation)
     }
 
-    /// What the vendor sees of the site now.
+    /// Runs `evenkeel sites`, which shows the vendor the current status of the site.
     func overview(_ options: String = "") async throws -> EvenkeelProcess.CommandOutput {
         if scratch.has("reports/.git") { try await shell("git -C reports pull --quiet") }
         return try await run("sites reports \(options)", exits: nil)
     }
 
-    /// The pictures of the cluster among the reports.
+    /// Returns the names of the cluster snapshots in the reports folder.
     func snapshots() throws -> [String] {
         try scratch.names(in: Self.reports).filter { $0.hasSuffix("snapshot.json.gz") }
     }

@@ -4,31 +4,31 @@ import Simulation
 import TestSupport
 import Testing
 
-/// A practice cluster behind its HTTP face, a real sshd for its machines, and the files an operator would have.
+/// A fake cluster with an HTTP API, a real sshd for its machines, and the user's settings and playbook.
 ///
-/// The playbook adds a line with the node's name to the file `serviced`, so that everybody can count.
+/// The playbook appends the node's name to the file `serviced`, so tests can count how often each node was maintained.
 struct SSHClusterFixture: ClusterFixture {
     let scratch: ScratchFolder
     let server: FakeAPIServer
-    /// Where the sshd listens.
+    /// The port of the sshd.
     let port: Int
 
     static let workers = (1...4).map { "worker-\($0)" }
-    /// A node that no plan here is for.
+    /// A node that the plans of these tests never include.
     static let bystander = "worker-5"
     /// How long a pod takes to start.
     static let startDelay: ClosedRange<Duration> = .milliseconds(20) ... .milliseconds(60)
-    /// The playbook's usual step.
+    /// The default step of the playbook.
     static let countingScript = #"echo "$NODE" >> "$SERVICED""#
-    /// The options of a plan for the workers.
+    /// The options that plan the maintenance of the workers.
     static let selection = "--playbook count.yaml --selector role!=bystander"
 
-    /// Runs `body` beside it all.
+    /// Starts the API server and the sshd, and runs `body`.
     ///
     /// - Parameters:
-    ///   - script: what the playbook's only step does; `$SERVICED` is the file to count in.
-    ///   - machines: how many there are, the first at 127.0.78.1.
-    ///   - machine: shell lines that change the machine which sshd sees, and no other one.
+    ///   - script: the only step of the playbook; `$SERVICED` is the file that counts the nodes.
+    ///   - machines: the number of machines; the first has the address 127.0.78.1.
+    ///   - machine: shell lines that run in the private mount namespace of the sshd.
     static func with(
         script: String = countingScript,
         timeout: String = "30s",
@@ -47,9 +47,9 @@ struct SSHClusterFixture: ClusterFixture {
         }
     }
 
-    /// The same, with a plan for the maintenance of the workers in `plan.json`.
+    /// Runs `body` with a maintenance plan for the workers in `plan.json`.
     ///
-    /// - Parameter isBystanderCordoned: whether somebody else has cordoned that node before.
+    /// - Parameter isBystanderCordoned: true to cordon `bystander` externally before planning.
     static func planned(
         script: String = countingScript,
         cluster: FakeKubernetes = SSHClusterFixture.cluster(),
@@ -63,17 +63,18 @@ struct SSHClusterFixture: ClusterFixture {
         }
     }
 
-    /// Five workers with nine pods, no two of a workload on one node, that stop and start within a tenth of a second.
+    /// Returns five workers with nine pods, which stop and start within about 0.1 seconds. Pods of one workload are on
+    /// different nodes.
     ///
-    /// - Parameter database: further labels of the database's pods.
+    /// - Parameter database: additional labels for the database pods.
     static func cluster(
         seed: UInt64 = 7,
         now: Instant = SSHClusterFixture.now,
         database labels: [String: String] = [:]
     ) -> FakeKubernetes {
         var options = FakeKubernetesOptions()
-        // A budget's controller that sees a StatefulSet's pod only after its successor of the same name takes that one
-        // for the evicted one, and holds the budget spent for two minutes.
+        // The PDB controller must see an eviction before the StatefulSet recreates the pod under the same name.
+        // Otherwise it mistakes the replacement for the evicted pod, and blocks the PDB for two minutes.
         options.budgetDelay = .milliseconds(1) ... .milliseconds(3)
         options.controllerDelay = .milliseconds(10) ... .milliseconds(30)
         options.startDelay = startDelay
@@ -108,7 +109,7 @@ struct SSHClusterFixture: ClusterFixture {
 
     static var now: Instant { Instant(milliseconds: Int64(Date().timeIntervalSince1970 * 1000)) }
 
-    /// One pod that may run only on two nodes that are served, so that it has to move.
+    /// A single pod that can run on only two nodes. Both nodes are in the plan, so the pod must move.
     static var singlePodDeployment: FakeAPIObject {
         let pod = FakePodTemplate(spec: ["nodeSelector": ["topology.kubernetes.io/zone": "a"]])
         return .deployment("shop", "solo", replicas: 1, pod: pod)
@@ -146,34 +147,34 @@ struct SSHClusterFixture: ClusterFixture {
 
     // MARK: What came of it
 
-    /// The nodes that were serviced, one entry for each time, sorted.
+    /// The sorted names of the maintained nodes, with one entry for each execution of the step.
     var maintainedNodes: [String] { scratch.lines("serviced").sorted() }
 
     func waitForFirstMaintenance() async throws {
         while maintainedNodes.isEmpty { try await Task.sleep(for: .milliseconds(20)) }
     }
 
-    /// What `evenkeel status` knows.
+    /// Returns the JSON output of `evenkeel status`.
     func status(_ options: String = "") async throws -> FakeAPIJSONValue {
         try await run("status --output json \(options)", exits: nil).json
     }
 
-    /// These nodes were serviced once, and none is cordoned.
+    /// Expects that each of these nodes was maintained once, and that no node is cordoned.
     func expectMaintained(_ nodes: [String] = workers, sourceLocation: SourceLocation = #_sourceLocation) async {
         #expect(maintainedNodes == nodes, sourceLocation: sourceLocation)
         #expect(await cordoned() == [], sourceLocation: sourceLocation)
     }
 
-    /// Every worker was serviced once, none is left cordoned, and no pod was asked to leave twice.
+    /// Expects that every worker was maintained once and uncordoned, and that no pod was evicted twice.
     func expectDoneOnce(sourceLocation: SourceLocation = #_sourceLocation) async {
         #expect(maintainedNodes == Self.workers, sourceLocation: sourceLocation)
         #expect(await cordoned().filter { $0 != Self.bystander } == [], sourceLocation: sourceLocation)
-        // The names of the Deployments' pods are never used again, so that each stands for one UID.
+        // Deployments never reuse pod names, so each name identifies one pod.
         let evictions = await writes().filter { $0.contains("/namespaces/shop/") && $0.contains("/eviction") }
         #expect(Set(evictions).count == evictions.count, "\(evictions)", sourceLocation: sourceLocation)
     }
 
-    /// Runs a command that has to bring the plan to its end, with everything done once.
+    /// Runs a command that must finish the plan, and expects that nothing was done twice.
     @discardableResult
     func finish(
         _ line: String = "resume",
@@ -185,5 +186,5 @@ struct SSHClusterFixture: ClusterFixture {
     }
 }
 
-/// Tests with whole processes, servers and machines: one at a time, as they share two cores with everything else.
+/// Tests that start real processes and servers. They run one at a time, because all tests share two cores.
 @Suite(.serialized, .timeLimit(.minutes(2))) enum EndToEndTests {}

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// A folder for one test, removed afterwards.
+/// A temporary folder for one test. The folder is removed afterwards.
 struct ScratchFolder: CommandWorkspace {
     let folder: String
 
@@ -30,7 +30,7 @@ struct ScratchFolder: CommandWorkspace {
         try FileManager.default.copyItem(atPath: path(name), toPath: path(new))
     }
 
-    /// The lines of a file; none where there is no such file.
+    /// Returns the lines of a file, or no lines if the file does not exist.
     func lines(_ name: String) -> [String] { ((try? text(name)) ?? "").split(separator: "\n").map(String.init) }
 
     @discardableResult func makeFolder(_ name: String) throws -> ScratchFolder {
@@ -38,7 +38,7 @@ struct ScratchFolder: CommandWorkspace {
         return ScratchFolder(folder: path(name))
     }
 
-    /// Writes a file, makes its folder, and answers its path.
+    /// Writes a file, creates its folder if needed, and returns its path.
     @discardableResult func write(_ text: String, to name: String, mode: Int? = nil) throws -> String {
         let file = URL(filePath: path(name))
         try FileManager.default.createDirectory(at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
@@ -47,7 +47,7 @@ struct ScratchFolder: CommandWorkspace {
         return path(name)
     }
 
-    /// Changes a file, which must have what is to be replaced.
+    /// Replaces text in a file. The test fails if the file does not change.
     func replace(_ old: String, with new: String, in name: String) throws {
         try replace(Regex<Substring>(verbatim: old), with: new, in: name)
     }
@@ -58,13 +58,13 @@ struct ScratchFolder: CommandWorkspace {
         try write(after, to: name)
     }
 
-    /// What is in the folder, with the bytes of each file: shows that nothing was changed.
+    /// Returns the bytes of all files, indexed by path. Tests use this to show that nothing changed.
     func contents() throws -> [String: Data] {
         let names = try FileManager.default.subpathsOfDirectory(atPath: folder)
         return names.reduce(into: [:]) { $0[$1] = FileManager.default.contents(atPath: path($1)) ?? Data() }
     }
 
-    /// The files anywhere in the folder that have this text in them.
+    /// Returns the files in the folder and its subfolders that contain this text.
     func files(holding text: String) throws -> [String] {
         try contents().filter { $0.value.range(of: Data(text.utf8)) != nil }.keys.sorted()
     }

@@ -5,7 +5,7 @@ import Storage
 import TestSupport
 import Testing
 
-/// A snapshot of one control-plane node and three workers in two zones, with a budget that can never allow an eviction.
+/// A snapshot of one control-plane node and three workers in two zones. One PDB can never allow an eviction.
 enum SmallShopSnapshot {
     static let web = WorkloadID(kind: "Deployment", namespace: "shop", name: "web")
 
@@ -20,14 +20,15 @@ enum SmallShopSnapshot {
         }
     }
 
-    /// The plan for its maintenance, made once for all tests.
+    /// The maintenance plan for the snapshot, computed once for all tests.
     private static let plan = Task {
         try await with { try await $0.run("plan maintenance --snapshot shop.json --output json", exits: nil).output }
     }
 
-    /// Writes down the beginning of a run, as another process would find it.
+    /// Records the start of a run in the journal, as another process would.
     ///
-    /// - Parameter healthy: how many of the three pods of shop/web the run saw, from a second after `start` on.
+    /// - Parameter healthy: pairs of the seconds after `start` and the number of healthy pods, out of the three of
+    ///   shop/web.
     @discardableResult
     static func record(
         _ id: String,

@@ -3,14 +3,15 @@ import Simulation
 import TestSupport
 
 extension TestSSHServer {
-    /// Runs `body` beside an sshd that stands for the machines with these addresses. Each has the identity that a practice
-    /// cluster knows of its node. Sessions begin in the folder `login` of the scratch folder: the user's real login folder
-    /// is shared with every test that runs at the same time.
+    /// Runs `body` with an sshd that simulates the machines with these addresses. Each machine has the identity of its
+    /// node in the fake cluster.
+    ///
+    /// Sessions start in the subfolder `login`, because parallel tests share the user's real home folder.
     ///
     /// - Parameters:
-    ///   - scratch: where its keys and files lie.
-    ///   - machine: shell lines that run before it, in a mount namespace that only the server sees.
-    ///   - rules: the last lines of its settings.
+    ///   - scratch: the folder for the server's keys and files.
+    ///   - machine: shell lines that run before the server starts, in its private mount namespace.
+    ///   - rules: lines to append to the sshd configuration.
     static func with(
         _ scratch: ScratchFolder,
         addresses: [String],

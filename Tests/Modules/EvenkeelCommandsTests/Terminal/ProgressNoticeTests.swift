@@ -4,7 +4,7 @@ import Testing
 
 @testable import EvenkeelCommands
 
-/// Long work is spoken of, short work is not.
+/// Long work prints a progress notice, and short work prints nothing.
 struct ProgressNoticeTests {
     @Test func `long work prints a notice after two seconds, and then every ten seconds`() async throws {
         let time = AutoAdvancingClock()

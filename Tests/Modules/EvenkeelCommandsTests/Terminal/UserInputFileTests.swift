@@ -4,7 +4,7 @@ import Testing
 
 @testable import EvenkeelCommands
 
-/// Files that people name: pipes, devices without an end, and settings that others may change.
+/// Tests files that the user names: pipes, endless devices, and settings files that other users can change.
 struct UserInputFileTests {
     private func withFile(_ text: String, mode: Int, _ body: (String) throws -> Void) throws {
         let path = FileManager.default.temporaryDirectory.appending(path: "evenkeel-\(UUID().uuidString).yaml").path

@@ -6,13 +6,14 @@ import Simulation
 import Support
 import Synchronization
 
-/// What stands between a machine that carries out runs and the cluster.
+/// The simulated faults between a machine that executes runs and the cluster.
 struct ConnectionFaults {
-    /// While the cluster's API does not answer it. The nodes' machines do.
+    /// The period in which the API server does not answer this machine. The nodes stay reachable.
     var apiOutage: ClosedRange<Instant>?
-    /// While its processes stand still.
+    /// The period in which this machine's processes are suspended.
     var pause: ClosedRange<Instant>?
-    /// How many of its next requests the API refuses, and how many it carries out without an answer.
+    /// How many of the next requests the API server rejects. `lostAnswers` counts requests that succeed but get no
+    /// response.
     var refusals = 0
     var lostAnswers = 0
 
@@ -20,17 +21,19 @@ struct ConnectionFaults {
 }
 
 extension CrashableBackend {
-    /// So long the real clients ask again before they give up a write, or any other request.
+    /// How long the real clients retry a write. `requestTimeout` is the same for other requests.
     static let writeTimeout: Duration = .seconds(180)
     static let requestTimeout: Duration = .seconds(28)
 
-    /// Returns once the machine's processes go on.
+    /// Waits until the machine's processes are no longer suspended.
     func waitWhileSuspended() async throws {
         guard let pause = shared.state.withLock({ $0.links[machine]?.pause }), pause.contains(time.now) else { return }
         try await time.sleep(until: pause.upperBound + .milliseconds(1))
     }
 
-    /// - Returns: false where the answer will be lost.
+    /// Simulates the connection faults for one API request.
+    ///
+    /// - Returns: false if the response will be lost.
     func reachCluster(for timeout: Duration = writeTimeout) async throws -> Bool {
         if let silence = shared.state.withLock({ $0.links[machine]?.apiOutage }), silence.contains(time.now) {
             try await time.sleep(until: min(silence.upperBound + .milliseconds(1), time.now + timeout))
@@ -51,16 +54,16 @@ extension CrashableBackend {
 }
 
 extension SimulatedWorld {
-    /// The machine keeps runs out that have been taken over, as its lock does.
+    /// Rejects a script from a run that was taken over, as the script lock on a real node does.
     mutating func checkFencingToken(_ ticket: ScriptFencingToken?, to node: String) throws {
         guard let ticket, let seen = hosts[node]?.token else { return }
         if seen > ticket.token { throw StepSupersededError() }
         hosts[node]?.token = ticket.token
     }
 
-    /// The judge at each machine: notes what a script may not begin with, whatever the run believes.
+    /// Records a violation if this script is unsafe to start on the node, regardless of what the run believes.
     ///
-    /// - Parameter holder: as whom its run has taken the lease.
+    /// - Parameter holder: the name under which the run acquired the Lease.
     mutating func checkScriptSafety(_ step: PlaybookStep, on node: String, by holder: String?) {
         if preparations.contains(step.name) { return }
         func breach(_ what: String) {

@@ -8,15 +8,15 @@ import Support
 import Synchronization
 import TestSupport
 
-/// A process's death: whatever it calls from then on never happens.
+/// Thrown when a simulated process crashes. All later calls of that process have no effect.
 struct SimulatedCrash: Error {}
 
-/// The simulated cluster and its machines as one process sees them, until that process dies.
+/// The simulated cluster, machines and journal, as one process sees them until it crashes.
 ///
-/// Every call has three instants at which the process may be killed: before its effect, and after it but before the
-/// answer arrives; the journal's calls are the boundaries between events. Once dead, nothing it calls happens.
+/// Each call has a crash point before its effect, and another one between the effect and the response. Journal calls
+/// separate the events. After the crash, no call has an effect.
 final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunStateStore {
-    /// What there is, and how many instants of death there were: both outlive the process.
+    /// The simulated state and the number of crash points passed so far. Both outlive the process.
     final class SharedSimulationState: Sendable {
         let state: Mutex<SimulatedWorld>
         let crashPoints = Mutex(0)
@@ -28,14 +28,15 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
 
     let shared: SharedSimulationState
     let time: any WallClock
-    /// Where this process runs: its disk and its way to the cluster are those of that machine.
+    /// The machine on which this process runs. The process uses that machine's disk and connection.
     let machine: String
-    /// The instant at which this process dies; nil for never.
+    /// The number of the crash point at which this process crashes. Nil if it never crashes.
     private let crashPoint: Int?
     private let serviceTime: Duration
     private let isDead = Mutex(false)
     private let watchers = Mutex<[AsyncThrowingStream<ClusterWatchEvent, any Error>.Continuation]>([])
-    /// As which it has taken the lease, and whether somebody else had it since: like the real clients, it writes nothing then.
+    /// The holder name under which this process acquired the Lease, and whether it lost the Lease. Like the real
+    /// clients, it does not write after a loss.
     private let hold = Mutex<(holder: String, isLost: Bool)?>(nil)
     private let isWatchLost = Mutex(false)
 
@@ -56,7 +57,7 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         }
     }
 
-    /// Does something out there, with an instant of death on either side of it.
+    /// Changes the simulated state, with one crash point before the change and one after it.
     private func act<Value>(
         showing: Bool = false,
         _ body: (inout SimulatedWorld) throws -> sending Value
@@ -72,7 +73,7 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         return value
     }
 
-    /// Asks the cluster for something, by the way that this machine has to it.
+    /// Sends an API request through this machine's connection, which may have faults.
     private func ask<Value>(
         showing: Bool = false,
         for timeout: Duration = writeTimeout,
@@ -85,7 +86,7 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         return value
     }
 
-    /// Whoever has lost the lease writes no more.
+    /// Sends a write request. Throws if this process has lost the Lease.
     private func write<Value>(_ body: (inout SimulatedWorld) throws -> sending Value) async throws -> Value {
         try await ask(showing: true) { state in
             if let hold = hold.withLock({ $0 }), hold.isLost || state.lease?.holder != hold.holder {
@@ -96,7 +97,7 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         }
     }
 
-    /// Tells whoever follows the cluster what is new there, as far as this machine can see it.
+    /// Sends new cluster changes to the watchers, unless this machine cannot reach the API server.
     private func publishChanges() {
         let isSilent = shared.state.withLock { $0.links[machine]?.isSilent(at: time.now) == true }
         let wasBlind = isWatchLost.withLock { blind in
@@ -115,7 +116,9 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         for watcher in watchers.withLock({ $0 }) { for observation in observations { watcher.yield(observation) } }
     }
 
-    /// - Returns: when the next thing happens by itself.
+    /// Advances the simulation to this time.
+    ///
+    /// - Returns: the time of the next scheduled event.
     func pass(to instant: Instant) -> Instant? {
         let next = shared.state.withLock { $0.pass(to: instant) }
         publishChanges()
@@ -201,7 +204,7 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
             return true
         }
         if fails {
-            // As long as the client repeats it.
+            // Wait as long as the real client would retry.
             try await time.sleep(until: time.now + Self.requestTimeout)
             throw ClusterAPIError.unreachable("failed calling webhook")
         }
@@ -246,7 +249,7 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
             return StepReport(name: step.name, outcome: .done)
         }
         if step.reboot { return try await reboot(step, node, boot, rebootedFrom, pass) }
-        // The check: what is there already is not done again.
+        // Simulate the step's `check`: a step that is already done does not run again.
         let isThere = try act { $0.hosts[node]?.done[step.name] != nil }
         if isThere { return StepReport(name: step.name, outcome: .alreadyDone) }
         let slow = shared.state.withLock { $0.faults.slow[node] }
@@ -259,7 +262,7 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         return StepReport(name: step.name, outcome: fails ? .failed : .done, failure: fails ? "exit status 1" : nil)
     }
 
-    /// The process may stand still between the run's answers and the script.
+    /// Starts a script. The process may be suspended between the run's permission and the start.
     private func begin(_ step: PlaybookStep, on node: String, _ pass: StepGuard) async throws {
         var slow = pass
         slow.admit = {
@@ -274,7 +277,7 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         }
     }
 
-    /// Without a check: the boot id alone tells whether it has happened.
+    /// Simulates a reboot step. There is no `check`: only the boot ID shows whether the reboot happened.
     private func reboot(
         _ step: PlaybookStep,
         _ node: String,

@@ -1,15 +1,15 @@
 import ClusterModel
 
-/// Somebody who follows the cluster and knows nothing of runs: counts for itself what they take out of service.
+/// Watches the cluster independently of any run, and counts the nodes and pods that are out of service.
 struct DisruptionCounter {
     private(set) var nodes: [String: Node] = [:]
-    /// The workloads of healthy pods, by UID, and how many each has.
+    /// The workload of each healthy pod, indexed by pod UID. `counts` has the number per workload.
     private(set) var healthy: [String: WorkloadID] = [:]
     private var counts: [WorkloadID: Int] = [:]
     private let replicas: [WorkloadID: Int]
-    /// How many healthy pods the budget, or the policy's, leaves each workload.
+    /// The minimum number of healthy pods per workload, from its PDB or from the default budget.
     private var minHealthy: [WorkloadID: Int]
-    /// Nodes that a run has cordoned, and the most that were so at the same time.
+    /// The nodes that a run has cordoned. `maxOut` is the highest count so far.
     private(set) var out: Set<String> = []
     private(set) var maxOut = 0
 
@@ -44,6 +44,6 @@ struct DisruptionCounter {
         healthy[uid] = workload
     }
 
-    /// Workloads with fewer healthy pods than they may have.
+    /// The workloads that have fewer healthy pods than their minimum.
     var workloadsBelowMinimum: [WorkloadID] { minHealthy.filter { counts[$0.key, default: 0] < $0.value }.map(\.key) }
 }

@@ -7,7 +7,7 @@ import Simulation
 import Synchronization
 import Testing
 
-/// A campaign on a simulated cluster, carried out by as many processes as it takes.
+/// A run on a simulated cluster. The run may take several processes to finish.
 struct RunSimulation {
     static let start = SimulatedCluster.start
 
@@ -15,7 +15,7 @@ struct RunSimulation {
     let stage = VirtualTimeExecutor(at: start)
     let waves: [[String]]
     var steps = [PlaybookStep(name: "patch", run: "patch"), PlaybookStep(name: "reboot", reboot: true)]
-    /// Done on every machine before any node leaves service.
+    /// The steps that run on every machine before the first cordon.
     var preparations: [PlaybookStep] = [] {
         didSet {
             outline.nodesToPrepare = Set(outline.steps.keys)
@@ -23,18 +23,18 @@ struct RunSimulation {
         }
     }
     var outline: RunSpec
-    /// Nodes that somebody else has cordoned before.
+    /// The nodes that were cordoned externally before the run.
     let externallyCordoned: Set<String>
     var gates: (any GateChecker)?
     var quorum: (any QuorumChecker)?
     var gateSettings: [GateSettings] = []
-    /// The campaign's state is kept in the cluster too.
+    /// True if the run state is also stored in the cluster.
     var storesStateInCluster = false
     var validator: any WaveValidator = AlwaysAcceptValidator()
-    /// How long the first step takes on a machine.
+    /// The duration of the first step on a machine.
     var stepDuration: Duration = .seconds(3)
 
-    /// - Parameter requests: what each pod asks for.
+    /// - Parameter requests: the resource requests of each pod.
     init(seed: UInt64, workers: Int, apps: Int, waveSize: Int = 1, asking requests: Resources = Resources(pods: 1)) {
         let world = SimulatedWorld(seed: seed, workers: workers, apps: apps, asking: requests)
         externallyCordoned = Set(world.nodes.values.filter(\.unschedulable).map(\.name))
@@ -45,18 +45,18 @@ struct RunSimulation {
         outline.steers = true
     }
 
-    /// From and to so many seconds after the start.
+    /// Converts a range of seconds after the start to a range of instants.
     static func seconds(_ range: ClosedRange<Int>) -> ClosedRange<Instant> {
         (start + .seconds(range.lowerBound))...(start + .seconds(range.upperBound))
     }
 
-    /// Both steps can be taken back.
+    /// Makes both steps undoable.
     mutating func allowUndo() {
         steps[0].undo = "take it back"
         outline.undoableSteps = outline.steps.mapValues { _ in [0, 1] }
     }
 
-    /// Maintenance windows in these minutes of each day, for services of so many seconds.
+    /// Sets daily maintenance windows, in minutes of the day, and the expected maintenance time per node, in seconds.
     mutating func setWindows(
         daily minutes: Range<Int>...,
         in zone: TimeZoneTable = .utc,
@@ -69,10 +69,10 @@ struct RunSimulation {
         outline.expected = ExpectedDurations(maintenance: .seconds(seconds), round: .seconds(60))
     }
 
-    /// One process's life.
+    /// Runs one process until it ends.
     ///
-    /// - Parameter meddling: what somebody does to the world whenever time passes.
-    /// - Returns: nil where the process died.
+    /// - Parameter meddling: changes the simulated state each time the clock advances.
+    /// - Returns: nil if the process crashed.
     func runProcess(
         dyingAt crashPoint: Int? = nil,
         aborts: Bool = false,
@@ -91,7 +91,7 @@ struct RunSimulation {
         do { return try outcome.get() } catch is SimulatedCrash { return nil }
     }
 
-    /// A process that dies at this instant.
+    /// Runs one process that must crash at this crash point.
     @discardableResult func crash(
         at crashPoint: Int,
         sourceLocation: SourceLocation = #_sourceLocation
@@ -104,7 +104,7 @@ struct RunSimulation {
         return self
     }
 
-    /// A process that brings the campaign to its end, keeps all that the journal held, and leaves all done once.
+    /// Runs one process that must finish the run. Expects that no journal entry is lost and nothing is done twice.
     @discardableResult func finish(
         _ comment: Comment = "at the end",
         holder: String = "a",
@@ -160,14 +160,14 @@ struct RunSimulation {
         )
     }
 
-    /// What lies in the cluster becomes a machine's journal; false where nothing lies there.
+    /// Replaces a machine's journal with the run state from the cluster. Returns false if the cluster has none.
     func fetchJournal(to machine: String = CrashableBackend.firstMachine) throws -> Bool {
         guard let story = try sharedRunState?.replayEvents else { return false }
         change { $0.disks[machine] = story.map { JournalLine(at: $0.at, event: $0.event) } }
         return true
     }
 
-    /// Somebody sets the machine's clock.
+    /// Sets the machine's clock forward or back.
     func setClock(by duration: Duration) {
         stage.jump(by: duration)
         change { $0.clockError += duration }
@@ -178,17 +178,18 @@ struct RunSimulation {
     var state: SimulatedWorld { shared.state.withLock { $0 } }
     var crashPoints: Int { shared.crashPoints.withLock { $0 } }
     var events: [RunEvent] { state.journal.compactMap(\.event) }
-    /// Why waves were held back.
+    /// The reasons why waves had to wait.
     var holds: [String] { events.compactMap(\.whyHeld) }
     var cordoned: Set<String> { Set(state.nodes.values.filter(\.unschedulable).map(\.name)) }
-    /// The run's copy in the cluster.
+    /// The run state that is stored in the cluster.
     var sharedRunState: SharedRunState? { get throws { try state.stored.map { try SharedRunState(text: $0.text) } } }
 
     func moments(of isMeant: (RunEvent) -> Bool) -> [Instant] {
         state.journal.filter { $0.event.map(isMeant) == true }.map(\.at)
     }
 
-    /// Every node serviced exactly once, nothing of ours left behind, nothing of others' touched, no budget broken.
+    /// Expects that every node was maintained exactly once and no PDB was violated. The run must leave nothing behind,
+    /// and must not touch external cordons.
     func expectDoneOnce(_ comment: Comment, sourceLocation: SourceLocation = #_sourceLocation) {
         let state = state
         for name in waves.joined() {

@@ -3,10 +3,10 @@ import Simulation
 import TestSupport
 
 extension SimulatedCluster {
-    /// Some workers and four nodes more, on the last of which a colleague is at work.
+    /// Generates a cluster with `workers` nodes and four extra nodes. The last node is cordoned externally.
     ///
-    /// The scheduler keeps pods of one app apart and cares for nothing else: no campaign is to depend on a wise one. Whole
-    /// seconds let much happen at the same moment.
+    /// The scheduler respects only the anti-affinity within each app, because no run may depend on a smart scheduler.
+    /// Delays are whole seconds, so many events happen at the same time.
     static func generated(
         workers: Int,
         apps: Int,
@@ -58,14 +58,14 @@ private struct GeneratedDeployment {
     var replicas: Int { 2 + number % 3 }
     private var selector: LabelSelector { LabelSelector(matchLabels: ["app": name]) }
 
-    /// Every second app has one.
+    /// The app's PDB. Only every second app has one.
     var budget: DisruptionBudget? {
         if number % 2 == 1 { return nil }
         let id = BudgetID(namespace: "shop", name: name)
         return DisruptionBudget(id: id, selector: selector, rule: .maxUnavailable(.count(1)))
     }
 
-    /// No two of them may share a node.
+    /// Returns a pod with anti-affinity to the other pods of its app.
     func pod(_ number: Int, on node: String, asking requests: Resources) -> Pod {
         var pod = Pod.only(of: name, on: node)
         (pod.id.name, pod.uid) = ("\(name)-\(number)", "\(name)-\(number)")

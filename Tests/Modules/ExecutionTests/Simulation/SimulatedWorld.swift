@@ -4,78 +4,78 @@ import Rollout
 import Simulation
 import TestSupport
 
-/// What outlives the process that steers a campaign: the simulated cluster, its machines, the lease, and a disk.
+/// The state that outlives a crashed process: the simulated cluster, its machines, the Lease, and the disks.
 struct SimulatedWorld {
     struct SimulatedHost {
         var boot = 1
-        /// How often each step has taken effect, by its name.
+        /// How often each step has taken effect, indexed by step name.
         var done: [String: Int] = [:]
-        /// The largest token that it has seen.
+        /// The largest fencing token that this host has seen.
         var token: Int64 = 0
     }
 
     struct FaultSettings {
-        /// How often something goes wrong, in percent.
+        /// The probability of each fault, in percent.
         var stepFails = 0
         var connectionFails = 0
         var neverReady = 0
-        /// Machines fail by themselves.
+        /// True if nodes fail independently of the run.
         var nodesFail = false
-        /// Machines on which the first step takes its own time.
+        /// A custom duration of the first step, indexed by node.
         var slow: [String: Duration] = [:]
-        /// While nobody renews a lease, as the machine of the only control plane reboots.
+        /// The period in which no Lease can be renewed, because the only control-plane node reboots.
         var serverAway: ClosedRange<Instant>?
-        /// While the run's copy cannot be written, as a webhook is down.
+        /// The period in which the shared run state cannot be written, because a webhook is down.
         var copyFails: ClosedRange<Instant>?
     }
 
     var cluster: SimulatedCluster
     var random: SplitMix
     private(set) var watcher: DisruptionCounter
-    /// What each machine that follows the cluster has not been told yet.
+    /// The cluster changes that each watching machine has not received yet.
     private var pendingChanges: [String: [ClusterChange]] = [:]
-    /// How far the process's clock was set.
+    /// The offset of the process's clock from the cluster's clock.
     var clockError = Duration.zero
-    /// What others will do, and what will go wrong, by the cluster's clock.
+    /// The scheduled external events and faults, in cluster time.
     private var scheduledEvents: [(due: Instant, trouble: ExternalEvent)] = []
     var faults = FaultSettings()
-    /// When writes of the run's copy began that failed.
+    /// The start times of failed writes of the shared run state.
     var failedCopies: [Instant] = []
 
     var hosts: [String: SimulatedHost]
     /// Machines on which the playbook has nothing to do.
     var idle: Set<String> = []
     var marks: Set<String> = []
-    /// Apps whose evictions an admission webhook refuses.
+    /// The apps whose evictions an admission webhook denies.
     private var guarded: Set<Int> = []
     var lease: (holder: String, renewed: Instant, duration: Duration)?
-    /// Since when the lease has its holder, later than ever before.
+    /// The time at which the current holder acquired the Lease. The value increases with every new holder.
     var leaseTaken = Instant(milliseconds: 0)
-    /// What stands on the disk of each machine that carries out runs.
+    /// The journal on the disk of each machine that executes runs.
     var disks: [String: [JournalLine]] = [:]
-    /// What stands between each of them and the cluster.
+    /// The connection faults, indexed by machine.
     var links: [String: ConnectionFaults] = [:]
-    /// Nodes with a member of the cluster's store.
+    /// The nodes that run an etcd member.
     var members: Set<String> = []
-    /// Steps that are done while their node is in service.
+    /// The names of the steps that run while their node is still in service.
     var preparations: Set<String> = []
-    /// What the machines of the nodes saw that no script may begin with.
+    /// The safety violations that were found when scripts started.
     var safetyViolations: [String] = []
     var stored: StoredRunState?
-    /// What the disk calls its part in the run.
+    /// The ID of the run ownership that the journal reports.
     var term: String?
-    /// How often that was written.
+    /// How often the shared run state was written.
     var writes = 0
-    /// The write of the campaign that is carried out after the run has given it up; nil for none.
+    /// The number of the state write that succeeds although the client gets a timeout. Nil for none.
     var unansweredWrite: Int?
 
-    /// Nodes that somebody has deleted, or cordoned and kept, while a run was at work.
+    /// The nodes that other users deleted, cordoned or uncordoned during a run.
     private(set) var lost: Set<String> = []
-    /// By the pods' UIDs.
+    /// The UIDs of the evicted pods.
     private(set) var evictions: [String] = []
-    /// Workloads that had fewer healthy pods than they may, by the watcher's count.
+    /// The workloads that had too few healthy pods, as counted by `watcher`.
     private(set) var budgetViolations: [String] = []
-    /// On which a step of the playbook has begun, and how many of those were out at once.
+    /// The cordoned nodes on which a playbook step has started. The next property is their highest count.
     private var inMaintenance: Set<String> = []
     private(set) var maxInMaintenance = 0
 
@@ -87,21 +87,21 @@ struct SimulatedWorld {
         hosts = watcher.nodes.mapValues { _ in SimulatedHost() }
     }
 
-    /// On the disk of the machine that begins.
+    /// The journal of the first machine.
     var journal: [JournalLine] {
         get { disks[CrashableBackend.firstMachine, default: []] }
         _modify { yield &disks[CrashableBackend.firstMachine, default: []] }
     }
     var nodes: [String: Node] { watcher.nodes }
     var maxOut: Int { watcher.maxOut }
-    /// By their numbers in the cluster.
+    /// The indices of the apps in the cluster.
     var apps: Range<Int> { cluster.input.replicas.indices }
-    /// By the process's clock.
+    /// The current time on the process's clock.
     var now: Instant { cluster.now + clockError }
 
-    /// Lets everything happen that is due.
+    /// Applies all events that are due by this time.
     ///
-    /// - Returns: when the next thing is.
+    /// - Returns: the time of the next event.
     mutating func pass(to instant: Instant) -> Instant? {
         let moment = instant + (Duration.zero - clockError)
         while let next = scheduledEvents.indices.min(by: { scheduledEvents[$0].due < scheduledEvents[$1].due }),
@@ -121,12 +121,12 @@ struct SimulatedWorld {
         let changes = cluster.takeChanges()
         for change in changes { watcher.apply(change) }
         for machine in pendingChanges.keys { pendingChanges[machine]? += changes }
-        // Where nodes fail by themselves, only what an eviction does is this run's doing.
+        // If nodes fail independently, only a shortage that an eviction causes counts against the run.
         if faults.nodesFail { return }
         for workload in watcher.workloadsBelowMinimum { budgetViolations.append("\(workload) at \(now)") }
     }
 
-    /// From now on, or from its last question on.
+    /// Returns the changes since this machine's previous call. The first call starts the recording.
     mutating func takeChanges(for machine: String) -> [ClusterChange] {
         defer { pendingChanges[machine] = [] }
         return pendingChanges[machine, default: []]
@@ -161,7 +161,7 @@ struct JournalLine {
 
 // MARK: - Trouble
 
-/// What others do while a campaign is at work, and what goes wrong by itself. Nodes and apps are numbers of the cluster.
+/// An action of another user, or a fault, during a run. Nodes and apps are given by their index in the cluster.
 enum ExternalEvent {
     case lost(node: Int)
     case found(node: Int)
@@ -170,16 +170,16 @@ enum ExternalEvent {
     case guarded(app: Int, Bool)
     case deleted(node: Int)
     case cordonedByColleague(node: Int)
-    /// Gives a node back that a run has out, and perhaps cordons it again after so long.
+    /// Uncordons a node that a run has cordoned, and optionally cordons it again after this delay.
     case openedByColleague(cordonsAfter: Duration?)
-    /// While another member is out, for so long.
+    /// Takes an etcd member down for this duration, if exactly one other member is out of service.
     case memberLost(Duration)
-    /// Somebody takes the cluster's lease for so long, if it is free.
+    /// Another user acquires the Lease for this duration, if it is free.
     case colleagueAtWork(Duration)
 }
 
 extension SimulatedWorld {
-    /// After so long, or at the next moment at which the cluster goes on.
+    /// Schedules an event after this delay. Without a delay, the event happens when the simulation next advances.
     mutating func schedule(_ trouble: ExternalEvent, after wait: Duration = .zero) {
         scheduledEvents.append((cluster.now + wait, trouble))
     }
@@ -220,10 +220,10 @@ extension SimulatedWorld {
         }
     }
 
-    /// The operator looks at what has failed, and switches on what is off.
+    /// Powers on all failed nodes, as an administrator would.
     mutating func switchOn() { for node in cluster.input.cluster.nodes.indices { schedule(.found(node: node)) } }
 
-    /// Colleagues are through with what they had cordoned in a run's way.
+    /// Removes the cordons that other users set during the run.
     mutating func releaseCordons(but foreign: Set<String>) {
         for name in lost.subtracting(foreign)
         where nodes[name]?.unschedulable == true && nodes[name]?.cordonOwner == nil {
@@ -232,7 +232,7 @@ extension SimulatedWorld {
         watch()
     }
 
-    /// Nodes that are lost for some minutes and budgets that are tightened for some, at random moments.
+    /// Schedules node failures and stricter PDBs at random times. Each lasts a few minutes.
     mutating func scheduleRandom(troubles: Int, within seconds: Int) {
         faults.nodesFail = true
         for _ in 0..<troubles {
@@ -250,8 +250,8 @@ extension SimulatedWorld {
         }
     }
 
-    /// What colleagues and operators do while a run is at work: nodes are deleted, or cordoned and kept, and webhooks say
-    /// no for some minutes.
+    /// Schedules actions of other users and operators: nodes are deleted or cordoned, and webhooks deny evictions for a
+    /// few minutes.
     mutating func scheduleRandom(colleagues: Int, within seconds: Int) {
         for _ in 0..<colleagues {
             let due = Duration.seconds(random.below(seconds))

@@ -6,24 +6,24 @@ import Simulation
 import Synchronization
 import TestSupport
 
-/// One campaign, two machines that both live, and colleagues and faults that interfere: all from one seed.
+/// Simulates one run with two live machines, interfering users, and faults. Everything is derived from one seed.
 ///
-/// Machine a begins. Somebody may take the run over on machine b while a still lives: cut off from the cluster's API but not
-/// from the nodes, standing still, or in good health.
+/// Machine a starts the run. Machine b may take it over while a is still alive. At that time, a is healthy, suspended,
+/// or cut off from the API server but not from the nodes.
 final class SplitBrainSimulation: Sendable {
     let simulation: RunSimulation
     private let script: EventSchedule
-    /// Why processes have ended early.
+    /// The errors with which processes ended.
     let errors = Mutex<[String]>([])
     private let backends = Mutex<[CrashableBackend]>([])
 
-    /// What happens when, counted from the beginning.
+    /// The times of the user's actions, counted from the start.
     private struct EventSchedule: Sendable {
-        /// When b takes the run over; nil for never.
+        /// The time at which machine b takes over the run. Nil for never.
         var takeover: Duration?
-        /// Each Ctrl-C on machine a.
+        /// The times of Ctrl-C on machine a.
         var interrupts: [Duration] = []
-        /// How long it takes until somebody goes on with a run that has ended too early.
+        /// The delay before the user resumes an unfinished run.
         var pause: Duration
     }
 
@@ -71,7 +71,9 @@ final class SplitBrainSimulation: Sendable {
         (self.simulation, self.script) = (voyage, script)
     }
 
-    /// - Returns: how the campaign ended; nil where it hangs.
+    /// Runs the simulation.
+    ///
+    /// - Returns: the conclusion of the run, or nil if it hangs.
     func play() -> RunConclusion? {
         let result = simulation.stage.run({ try await self.runUntilFinished() }) { now in
             backends.withLock(\.self).compactMap { $0.pass(to: now) }.min()
@@ -96,7 +98,7 @@ final class SplitBrainSimulation: Sendable {
         for number in 0..<12 where conclusion != .finished {
             try await simulation.stage.sleep(until: simulation.stage.now + script.pause)
             simulation.change { $0.releaseCordons(but: simulation.externallyCordoned) }
-            // Whoever comes next takes the run over on a new machine, or goes on where it was last.
+            // Every third attempt is a takeover on a new machine. The other attempts resume on the last holder.
             let last = (try? simulation.sharedRunState)?.holder ?? "a"
             conclusion = number % 3 == 2 ? await takeOver(on: "c\(number)") : await runProcess(on: last)
         }
@@ -108,7 +110,9 @@ final class SplitBrainSimulation: Sendable {
         return await runProcess(on: machine, takesOver: true)
     }
 
-    /// - Returns: nil where the process ended by an error.
+    /// Runs one process on this machine.
+    ///
+    /// - Returns: nil if the process ended with an error.
     private func runProcess(
         on machine: String,
         takesOver: Bool = false,
@@ -138,7 +142,7 @@ final class SplitBrainSimulation: Sendable {
     }
 }
 
-/// Asks the members on their machines, as a run does over SSH: whether the API answers is of no matter.
+/// Checks the etcd members directly, as a run does over SSH. This works without the API server.
 private struct FakeEtcdQuorum: QuorumChecker {
     let names: Set<String>
     let shared: CrashableBackend.SharedSimulationState

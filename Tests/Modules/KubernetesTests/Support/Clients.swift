@@ -5,17 +5,17 @@ import Testing
 
 @testable import Kubernetes
 
-/// What came of asking something of a client.
+/// The result of a client call against the stub API server.
 struct ClientCallResult<Value> {
     let result: Result<Value, ClusterAPIError>
-    /// Knows what the client has sent.
+    /// The stub, which has recorded the client's requests.
     let api: StubAPIServer
     let server: String
     let waits: [Duration]
 
     var value: Value { get throws { try result.get() } }
 
-    /// As in `refused: SERVER: 401, …`; empty where all went well.
+    /// The error as text, such as `refused: SERVER: 401, …`. Empty if the call succeeded.
     var failure: String {
         guard case .failure(let error) = result else { return "" }
         return "\(error.kind): \(error.description.replacing(server, with: "SERVER"))"
@@ -23,7 +23,7 @@ struct ClientCallResult<Value> {
 }
 
 extension StubAPIServer {
-    /// Connects to a stub, with a kubeconfig that may be changed, and asks something of the client.
+    /// Connects a client to a stub and calls `body` with it. `change` can modify the kubeconfig.
     static func call<Value>(
         _ script: StubResponses = [:],
         change: (inout Kubeconfig) throws -> Void = { _ in },
@@ -41,7 +41,7 @@ extension StubAPIServer {
         }
     }
 
-    /// Connects, and no more.
+    /// Only connects a client to a stub.
     static func connect(_ script: StubResponses = [:], change: Change = { _ in }) async throws -> ClientCallResult<Void>
     {
         try await call(script, change: change) { _ in }
@@ -87,7 +87,7 @@ extension CredentialPlugin {
     }
 }
 
-/// A host and port at which nobody listens, and which no other test can get meanwhile: the port stays taken.
+/// Returns a host and port on which nothing listens. The port stays bound, so no other test can get it.
 func closedPortAddress() throws -> String {
     let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
     var address = sockaddr_in()

@@ -4,7 +4,8 @@ import Testing
 
 @testable import Kubernetes
 
-/// A folder that is made with its first file, and gone with its owner. A suite that has one gives each test a new one.
+/// A temporary folder that is created with its first file and deleted with this object. As a property of a suite, it is
+/// new for each test.
 final class ScratchFolder: Sendable {
     let url = FileManager.default.temporaryDirectory.appendingPathComponent("evenkeel-\(UUID().uuidString)")
 
@@ -26,7 +27,7 @@ final class ScratchFolder: Sendable {
         try SnapshotReader.read(paths: texts.enumerated().map { try write("\($0).json", $1) })
     }
 
-    /// The one line with which a snapshot of these bytes is refused; its file is called FILE there.
+    /// Returns the one-line error for a snapshot with these bytes. The file's path is replaced by `FILE`.
     func errorMessage(of bytes: some Sequence<UInt8>) throws -> String {
         let path = try write("0.json", bytes)
         let error = try #require(throws: SnapshotError.self) { try SnapshotReader.read(paths: [path]) }

@@ -1,6 +1,6 @@
 import TestSupport
 
-/// Seeded damage: the same seed does the same.
+/// Generates and corrupts JSON. The same seed gives the same output.
 struct JSONFuzzer {
     private var random: SplitMix
 
@@ -14,7 +14,7 @@ struct JSONFuzzer {
         "\u{FEFF}",
     ]
 
-    /// One to four damages: a byte turned, a stretch cut out, doubled or moved, the end cut off, a token put in.
+    /// Applies one to four mutations: changes a byte, removes or copies a range, truncates the end, or inserts a token.
     mutating func damaged(_ bytes: [UInt8]) -> [UInt8] {
         var bytes = bytes
         for _ in 0...below(4) where !bytes.isEmpty {
@@ -33,14 +33,14 @@ struct JSONFuzzer {
         return bytes
     }
 
-    /// Puts a token in place of a value: what stands between a colon and the next comma or brace.
+    /// Replaces a value with a token. The value is the text between a colon and the next comma or brace.
     private mutating func replaceValue(_ bytes: inout [UInt8], near offset: Int) {
         guard let colon = bytes[offset...].firstIndex(of: UInt8(ascii: ":")) else { return }
         let end = bytes[(colon + 1)...].firstIndex { $0 == UInt8(ascii: ",") || $0 == UInt8(ascii: "}") } ?? bytes.count
         bytes.replaceSubrange(colon + 1..<end, with: Array(Self.tokens[below(Self.tokens.count)].utf8))
     }
 
-    /// A sound value of any kind, with the names that the reader looks for.
+    /// Writes a random JSON value that uses the field names that the reader knows.
     mutating func write(into bytes: inout [UInt8], depth: Int) {
         switch below(depth > 5 ? 4 : 7) {
         case 0: bytes += Array("\(Int64(truncatingIfNeeded: random.next()))".utf8)
@@ -71,7 +71,7 @@ struct JSONFuzzer {
         "ownerReferences", "annotations", "tolerations", "topologySpreadConstraints", "ports", "hostPort", "selector",
     ]
 
-    /// A text in quotation marks, with escapes of every kind, now and then broken ones.
+    /// Returns a quoted string with all kinds of escapes, some of them invalid.
     mutating func text() -> [UInt8] {
         let parts = [
             "a", "bc", " ", "\u{e9}", "\u{1F600}", "\\n", "\\\"", "\\\\", "\\/", "\\u00e9", "\\ud83d\\ude00", "\\u0041",

@@ -13,14 +13,14 @@ func scan<Value>(_ text: String, _ body: (inout JSONCursor) throws -> Value) thr
 func readPod(_ json: String) throws -> Pod { try scan(json) { try Pod(json: &$0) } }
 func readNode(_ json: String) throws -> Node { try scan(json) { try Node(json: &$0) } }
 
-/// An object of the namespace `a`, with further members of its metadata and those of its spec.
+/// Returns the JSON of an object in the namespace `a`, with additional metadata and spec fields.
 func object(_ name: String, kind: String? = nil, _ metadata: String..., spec: String? = nil) -> String {
     let head = ([#""namespace":"a","name":"\#(name)""#] + metadata).joined(separator: ",")
     let parts = [kind.map { #""kind":"\#($0)""# }, #""metadata":{\#(head)}"#, spec.map { #""spec":{\#($0)}"# }]
     return "{\(parts.compactMap(\.self).joined(separator: ","))}"
 }
 
-/// The member of an object's metadata that names its controller.
+/// Returns the `ownerReferences` field that names an object's controller.
 func owner(_ kind: String, _ name: String) -> String {
     #""ownerReferences":[{"controller":true,"kind":"\#(kind)","name":"\#(name)"}]"#
 }
@@ -33,7 +33,7 @@ extension ObjectCollector {
 }
 
 extension WatchEventMapper {
-    /// What it makes of one object of a watch.
+    /// Returns the changes that one watch event causes.
     @discardableResult
     func receive(_ kind: String, _ json: String, gone: Bool = false) throws -> [ClusterChange] {
         try scan(json) { try changes(of: ObjectType(kind: kind), gone: gone, &$0) }

@@ -3,14 +3,14 @@ import Foundation
 import TestSupport
 import Testing
 
-/// One exchange with a real API server (Kubernetes 1.36.2): what was asked, and what came back.
+/// A recorded request and response of a real API server (Kubernetes 1.36.2).
 ///
-/// Long lists and watches are shortened: some of their items, each as it was.
+/// Long lists and watches keep only some of their items, unchanged.
 struct RecordedAPIExchange: Decodable, Sendable, CustomTestStringConvertible {
     var name, method, path, status, watch: String
     var headers: [String: String]
     var body: String?
-    /// The body where it is no text.
+    /// The body in Base64, if it is not text.
     var base64: String?
 
     var testDescription: String { name }
@@ -21,7 +21,7 @@ struct RecordedAPIExchange: Decodable, Sendable, CustomTestStringConvertible {
     /// The last part of the path.
     var last: String { String(pathWithoutQuery.split(separator: "/").last ?? "") }
 
-    /// What follows `/namespaces/` and `/pods/`.
+    /// The pod that the path names. Nil if the path is not about a pod.
     var pod: PodID? {
         let parts = pathWithoutQuery.split(separator: "/").map(String.init)
         guard parts.count >= 6, parts[2] == "namespaces", parts[4] == "pods" else { return nil }

@@ -1,7 +1,7 @@
 import NIOCore
 import NIOPosix
 
-/// A SOCKS5 proxy (RFC 1928) that asks for no login and leads to one port of this machine, whatever it is asked for.
+/// A SOCKS5 proxy (RFC 1928) without authentication. It connects every request to one local port.
 enum SOCKSProxy {
     static func serve(to port: Int, _ body: (Int) async throws -> Void) async throws {
         let server = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
@@ -11,7 +11,7 @@ enum SOCKSProxy {
         try await body(server.localAddress?.port ?? 0)
     }
 
-    /// Answers greeting and request, then hands everything over.
+    /// Answers the SOCKS greeting and request, then relays all data.
     private final class SOCKSHandshakeHandler: ChannelInboundHandler, RemovableChannelHandler, Sendable {
         typealias InboundIn = ByteBuffer
         typealias OutboundOut = ByteBuffer
@@ -22,7 +22,7 @@ enum SOCKSProxy {
 
         func channelRead(context: ChannelHandlerContext, data: NIOAny) {
             let bytes = unwrapInboundIn(data)
-            // The greeting lists ways to log in and is short; a request has a command and an address.
+            // A greeting only lists authentication methods. A request is longer: it has a command and an address.
             if bytes.readableBytes == 2 + Int(bytes.getInteger(at: bytes.readerIndex + 1, as: UInt8.self) ?? 0) {
                 context.writeAndFlush(wrapOutboundOut(ByteBuffer(bytes: [5, 0])), promise: nil)
                 return

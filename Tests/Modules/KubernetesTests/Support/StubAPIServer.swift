@@ -5,13 +5,13 @@ import TestSupport
 
 @testable import Kubernetes
 
-/// Answers by method and path, the last of each for ever.
+/// The responses of the stub, indexed by method and path. The last response of each list is repeated forever.
 typealias StubResponses = [String: [StubResponse]]
 
-/// An API server on loopback that answers by a script.
+/// An API server on loopback that returns scripted responses.
 struct StubAPIServer: Sendable {
     struct ReceivedRequest: Sendable {
-        /// `WATCH` for a watch.
+        /// The HTTP method, or `WATCH` for a watch.
         var method: String
         var path: String
         var query: String
@@ -35,7 +35,7 @@ struct StubAPIServer: Sendable {
 
     func requests(_ key: String) -> [ReceivedRequest] { requests.filter { $0.key == key } }
 
-    /// Serves while `body` runs; where the script says nothing, as ``greeting()`` does.
+    /// Serves while `body` runs. Requests that the script lacks get the responses of `defaultResponses()`.
     static func serve<Value>(
         _ script: StubResponses = [:],
         _ body: (StubAPIServer) async throws -> Value
@@ -55,7 +55,7 @@ struct StubAPIServer: Sendable {
         }
     }
 
-    /// A greeting server behind TLS; `body` is told the port at which that is spoken.
+    /// Serves the default responses behind TLS. `body` gets the TLS port.
     static func serve<Value>(
         through front: TLSProxy,
         on host: String = "127.0.0.1",
@@ -64,7 +64,7 @@ struct StubAPIServer: Sendable {
         try await serve { api in try await front.serve(to: api.port, on: host) { try await body(api, $0) } }
     }
 
-    /// A plain server with a client that has connected.
+    /// Runs `body` with a plain HTTP stub and a connected client.
     static func withClient<Value>(
         _ script: StubResponses,
         time: AutoAdvancingClock = AutoAdvancingClock(),
@@ -80,7 +80,7 @@ struct StubAPIServer: Sendable {
         Kubeconfig(context: "stub", server: "http://127.0.0.1:\(port)", skipsVerification: false, token: "secret")
     }
 
-    /// What a server that serves `policy/v1` says of itself, and empty lists.
+    /// Returns the discovery responses of a server with `policy/v1`, and empty lists.
     static func defaultResponses() throws -> StubResponses {
         var script: StubResponses = [
             "GET /version": [try .recorded("version")],

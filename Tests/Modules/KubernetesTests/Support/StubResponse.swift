@@ -4,14 +4,14 @@ import TestSupport
 
 @testable import Kubernetes
 
-/// What the stub answers with.
+/// One response of the stub API server.
 struct StubResponse: Sendable {
     var status = 200
     var headers: [(String, String)] = [("Content-Type", "application/json")]
     var body: String
-    /// In place of the body, where it is no text.
+    /// A binary body that replaces `body`.
     var bytes: [UInt8]?
-    /// Whether the answer ends; a watch that goes on is held open.
+    /// False keeps the response open, as for a running watch.
     var ends = true
 
     var steps: [TestWebServer.ResponseStep] {
@@ -20,7 +20,7 @@ struct StubResponse: Sendable {
 
     static func json(_ body: String, status: Int = 200) -> StubResponse { StubResponse(status: status, body: body) }
 
-    /// The lines of a watch.
+    /// Returns a watch response with these lines.
     static func stream(_ lines: [String], ends: Bool = true) -> StubResponse {
         StubResponse(body: lines.map { $0 + "\n" }.joined(), ends: ends)
     }
@@ -43,7 +43,7 @@ struct StubResponse: Sendable {
         do { return try recorded(name) } catch { preconditionFailure("\(error)") }
     }
 
-    /// A file of the folder Recordings: the status, headers, an empty line, the body.
+    /// Loads a response from the `Recordings` folder. The file has the status, the headers, an empty line and the body.
     static func recorded(_ name: String) throws -> StubResponse {
         let url = Project.file("Tests/Modules/KubernetesTests/Recordings/\(name).http")
         let text = try String(contentsOf: url, encoding: .utf8)
@@ -60,7 +60,7 @@ struct StubResponse: Sendable {
         )
     }
 
-    /// An empty list, or one with these items.
+    /// Returns a list response with these items.
     static func list(_ kind: String, _ items: [String] = [], version: String = "100", next: String = "") -> StubResponse
     {
         let more = next.isEmpty ? "" : ",\"continue\":\"\(next)\""

@@ -1,6 +1,6 @@
-/// Throwaway certificates, valid for decades where nothing else is said; one authority signed all of them.
+/// Certificates for tests only. Unless noted, they are valid for decades and signed by `authority`.
 enum TestCertificates {
-    /// The authority.
+    /// The test CA.
     static let authority = """
         -----BEGIN CERTIFICATE-----
         MIIBezCCASGgAwIBAgIUeaju+p3x5OgiSBwqGLZ+1UelhPYwCgYIKoZIzj0EAwIw
@@ -14,7 +14,7 @@ enum TestCertificates {
         -----END CERTIFICATE-----
         """
 
-    /// One that signed none of them.
+    /// A CA that signed none of these certificates.
     static let otherAuthority = """
         -----BEGIN CERTIFICATE-----
         MIIBfjCCASOgAwIBAgIUHoUngRFekI1gGD3TXcwPvtUmorMwCgYIKoZIzj0EAwIw
@@ -29,7 +29,7 @@ enum TestCertificates {
         -----END CERTIFICATE-----
         """
 
-    /// For 127.0.0.1.
+    /// A server certificate for 127.0.0.1.
     static let server = """
         -----BEGIN CERTIFICATE-----
         MIIBdzCCAR6gAwIBAgIUBWEjj5Er4vCgo6x453/XZCeatGMwCgYIKoZIzj0EAwIw
@@ -52,7 +52,7 @@ enum TestCertificates {
         -----END PRIVATE KEY-----
         """
 
-    /// For the name api.internal.
+    /// A server certificate for the name api.internal.
     static let named = """
         -----BEGIN CERTIFICATE-----
         MIIBgjCCASegAwIBAgIUBWEjj5Er4vCgo6x453/XZCeatGQwCgYIKoZIzj0EAwIw
@@ -76,7 +76,7 @@ enum TestCertificates {
         -----END PRIVATE KEY-----
         """
 
-    /// For 127.0.0.1, until February 2020.
+    /// A server certificate for 127.0.0.1 that expired in February 2020.
     static let expired = """
         -----BEGIN CERTIFICATE-----
         MIIBYzCCAQigAwIBAgIBATAKBggqhkjOPQQDAjASMRAwDgYDVQQDDAd0ZXN0LWNh

@@ -1,13 +1,13 @@
 @testable import Kubernetes
 
-/// Zip archives as other programs make them.
+/// Builds zip archives as other programs do.
 enum ZipArchiveBuilder {
-    /// - Parameter isPacked: with deflate; else the files are stored as they are.
+    /// - Parameter isPacked: true to compress with deflate, false to store the files uncompressed.
     static func zip(_ files: [(name: String, bytes: [UInt8])], isPacked: Bool = true) throws -> [UInt8] {
         var archive: [UInt8] = []
         var directory: [UInt8] = []
         for file in files {
-            // What gzip puts around the same bytes is left out.
+            // Remove the gzip header and trailer to get the raw deflate data.
             let content = isPacked ? Array(try Gzip.compress(file.bytes).dropFirst(10).dropLast(8)) : file.bytes
             let method = isPacked ? 8 : 0
             let sizes = [(content.count, 4), (file.bytes.count, 4), (file.name.utf8.count, 2)]
@@ -29,7 +29,7 @@ enum ZipArchiveBuilder {
         return archive
     }
 
-    /// The lowest byte comes first.
+    /// Encodes the numbers as little-endian bytes.
     private static func numbers(_ values: [(value: Int, size: Int)]) -> [UInt8] {
         values.flatMap { value, size in (0..<size).map { $0 < 8 ? UInt8(truncatingIfNeeded: value >> (8 * $0)) : 0 } }
     }

@@ -4,7 +4,7 @@ import Testing
 @testable import Monitoring
 
 struct LocalCommandTests {
-    /// A pipe's reader sees its end once nobody is left who could write.
+    /// The reader of a pipe sees a hangup only after all processes that can write to it have ended.
     @Test func `a cancelled command ends together with all its child processes`() async throws {
         let pipe = NSTemporaryDirectory() + "evenkeel-pipe-\(UUID().uuidString)"
         try #require(mkfifo(pipe, 0o600) == 0)
@@ -19,7 +19,7 @@ struct LocalCommandTests {
         while poll(&state, 1, 0) == 0 { await Task.yield() }
         running.cancel()
         _ = await running.result
-        // What was written stays readable, and is not waited for.
+        // The written data stays readable, so wait only for the hangup.
         state.events = 0
         #expect(poll(&state, 1, 10_000) == 1, "a child still runs")
     }

@@ -3,7 +3,7 @@ import ClusterModel
 import TestSupport
 import Testing
 
-/// The counts that follow changes, against counting the whole picture anew.
+/// Compares the incrementally updated health counts with a full recount of the cluster.
 struct HealthCountsTests {
     @Test(arguments: 0..<200) func `incremental counts equal a full recount`(seed: UInt64) {
         var generator = RandomClusterChanges(random: SplitMix(seed: seed))
@@ -59,7 +59,7 @@ struct HealthCountsTests {
     }
 }
 
-/// The workloads whose last pods each budget selected, found by looking at all pods after each change.
+/// Tracks the workloads whose last pods each PDB selected, by checking all pods after each change.
 private struct NaiveBudgetSelections {
     private var selected: [BudgetID: [WorkloadID: Bool]] = [:]
 
@@ -67,7 +67,7 @@ private struct NaiveBudgetSelections {
         selected.mapValues { workloads in workloads.filter(\.value).keys.sorted() }
     }
 
-    /// A budget that selects otherwise, or is gone, has selected nothing.
+    /// Forgets the workloads of a PDB that is deleted or gets a new selector.
     mutating func prepare(for change: ClusterChange, in cluster: Cluster) {
         switch change {
         case .budgetGone(let id): selected[id] = nil
@@ -87,7 +87,7 @@ private struct NaiveBudgetSelections {
         }
     }
 
-    /// Replicas of workloads that have no pod left.
+    /// The total replicas of the PDB's workloads that have no pod left.
     func missing(from budget: BudgetID, in cluster: Cluster) -> Int {
         let present = Set(cluster.pods.filter { !$0.isFinished }.compactMap(\.workload))
         return workloads[budget, default: []].filter { !present.contains($0) }

@@ -8,8 +8,8 @@ import Testing
 @testable import Monitoring
 
 struct HealthRecordingStateTests {
-    /// A watcher that is killed, loses the API, or whose clock leaps, at random: what it then knows is what was true
-    /// while it vouched, second by second.
+    /// The watcher is killed, loses the API or is suspended at random. Its record must match the truth for each second
+    /// that it claims as observed.
     @Test(arguments: 0..<UInt64(TestThoroughness.cases(20, of: 60)))
     func `with random interruptions, each observed second is counted exactly once`(seed: UInt64) async throws {
         var simulation = try FlakyWatcherSimulation(seed: seed)
@@ -86,7 +86,7 @@ struct HealthRecordingStateTests {
 
 func at(_ second: Int) -> Instant { Instant(milliseconds: 1_764_000_000_000 + Int64(second) * 1000) }
 
-/// Two nodes whose readiness changes at random, watched by a watcher that fares badly.
+/// Simulates two nodes whose readiness changes at random, and a watcher that is often interrupted.
 struct FlakyWatcherSimulation {
     static let names = ["n-1", "n-2"]
     static let beat = 5
@@ -122,7 +122,7 @@ struct FlakyWatcherSimulation {
             if random.below(7) == 0 { flip(at: second) }
             truth.append(ready)
             switch (state != nil, random.below(40)) {
-            case (true, 0): state = nil  // Killed: what it had not written is lost.
+            case (true, 0): state = nil  // The watcher is killed, and its unwritten observations are lost.
             case (true, 1): try await disconnect(at: second)
             case (true, 2):
                 second = suspend(from: second)
@@ -158,7 +158,7 @@ struct FlakyWatcherSimulation {
         state = nil
     }
 
-    /// The process sleeps for a minute in which the world goes on.
+    /// Suspends the process for a minute while time continues.
     private mutating func suspend(from second: Int) -> Int {
         let end = min(seconds - 1, second + 60)
         for _ in second..<end { truth.append(ready) }

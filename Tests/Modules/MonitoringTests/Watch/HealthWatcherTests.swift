@@ -82,7 +82,7 @@ struct HealthWatcherTests {
         await #expect(throws: ClusterAPIError.unreachable("gone")) { try await watcher.run() }
     }
 
-    /// Watches until it has looked so often.
+    /// Runs the watcher until it has started observing `looks` times.
     private func watch(
         _ control: ScriptedClusterControl,
         time: some WallClock = AutoAdvancingClock(longest: .seconds(2)),
@@ -112,12 +112,12 @@ struct HealthWatcherTests {
     }
 }
 
-/// Plays one list of observations after the other; each ends as if the server were gone, the last one by waiting.
+/// Replays one list of watch events per watch. Each list ends with a connection error, except that the last stays open.
 private final class ScriptedClusterControl: ClusterMaintenanceAPI {
     private let scripts: Mutex<[[ClusterWatchEvent]]>
     private let endsBetween: Bool
 
-    /// - Parameter endsBetween: without it each list ends by waiting.
+    /// - Parameter endsBetween: If false, every list stays open after its last event.
     init(_ scripts: [[ClusterWatchEvent]], endsBetween: Bool = true) {
         self.scripts = Mutex(scripts)
         self.endsBetween = endsBetween
@@ -150,10 +150,10 @@ private final class ScriptedClusterControl: ClusterMaintenanceAPI {
 private final class InMemoryObservationLog: WatchedHealthSampleLog {
     private let state = Mutex<(spans: [Instant], ends: [Instant], seen: [WatchedHealthSample])>(([], [], []))
 
-    /// When each begins, and when it ends.
+    /// The start time of each span. `ends` has the end times.
     var spans: [Instant] { state.withLock(\.spans) }
     var ends: [Instant] { state.withLock(\.ends) }
-    /// Of each thing in the order of writing.
+    /// The recorded `healthy` values of the node, in the order of writing.
     func healthy(_ node: String) -> [Int] {
         state.withLock { $0.seen.filter { $0.subject == .node(node) }.map(\.healthy) }
     }
@@ -186,7 +186,7 @@ private final class InMemoryObservationLog: WatchedHealthSampleLog {
     func forget(before instant: Instant) async throws {}
 }
 
-/// Goes on by a second each time that somebody looks at it; whoever waits, waits until cancelled.
+/// A clock that advances by one second on each read. A sleep lasts until it is cancelled.
 private final class TickingClock: WallClock {
     private let moment = Mutex(at(0))
 

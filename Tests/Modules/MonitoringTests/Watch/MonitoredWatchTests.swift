@@ -7,7 +7,7 @@ import Testing
 struct MonitoredWatchTests {
     private let time = ManualClock()
 
-    /// The observations in words, with the seconds that they speak of.
+    /// Reads watch events and compares them as text, with their times in seconds.
     private struct WatchEventReader {
         var observations: MonitoredWatch.Stream.Iterator
 
@@ -30,7 +30,7 @@ struct MonitoredWatchTests {
         }
     }
 
-    /// Follows a cluster: the first look brings `news`, each other one a snapshot and no more.
+    /// Starts a monitored watch. The first connection delivers `events`, and each later one only a snapshot.
     private func listen(
         to events: MonitoredWatch.Stream? = nil,
         ask: @escaping @Sendable () async throws -> Void = {}
@@ -63,7 +63,7 @@ struct MonitoredWatchTests {
         try await seen.expect("interrupted since 25.0", "snapshot")
     }
 
-    /// A process that has stood still for so long, and has seen nothing meanwhile.
+    /// A watch whose process was suspended for `seconds`, and which has reported that time as a gap.
     private func afterStandstill(_ seconds: Int) async throws -> WatchEventReader {
         var seen = listen()
         try await seen.expect("snapshot")
@@ -76,7 +76,7 @@ struct MonitoredWatchTests {
         _ = try await afterStandstill(40)
     }
 
-    /// As with the proof of a big wave on a machine with one core.
+    /// For example, validating a big wave can block a machine with one core.
     @Test func `the timeout adapts to a process that is often busy`() async throws {
         var seen = try await afterStandstill(20)
         await pass(20)
@@ -118,7 +118,7 @@ struct MonitoredWatchTests {
         }
     }
 
-    /// A link that was dead for a while brings all at once what happened meanwhile.
+    /// A connection that was dead for a while delivers all old events at once.
     @Test func `events that arrive after a long silence are not treated as current`() async throws {
         let (events, continuation) = MonitoredWatch.Stream.makeStream()
         continuation.yield(.snapshot(Cluster(nodes: [])))

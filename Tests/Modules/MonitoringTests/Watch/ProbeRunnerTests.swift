@@ -36,7 +36,7 @@ struct ProbeRunnerTests {
         #expect(log.id == nil)
     }
 
-    /// Runs until the script is played.
+    /// Runs a probe until all scripted results are used.
     private func run(_ answers: [ScriptedProber.ScriptedResult]) async throws -> InMemoryProbeLog {
         let (prober, log, interval) = (ScriptedProber(answers), InMemoryProbeLog(), Duration.milliseconds(500))
         let probe = ProbeSettings(
@@ -55,7 +55,7 @@ struct ProbeRunnerTests {
     }
 }
 
-/// Plays one answer after the other; the last one is waited for by ``played()``.
+/// Returns scripted probe results in order. ``played()`` waits until all are used.
 private final class ScriptedProber: WorkloadProber {
     enum ScriptedResult { case good, failed, missed, late }
 
@@ -85,7 +85,7 @@ private final class ScriptedProber: WorkloadProber {
     func played() async { for await _ in end.stream {} }
 }
 
-/// Goes on to the next moment that is slept for once the look of this one is over; so looks are one after the other.
+/// A clock that advances to the next deadline only after the current probe has ended, so probes never overlap.
 private final class ProbeStepClock: WallClock {
     private let moment = Mutex(at(0))
     private let turns = AsyncStream<Void>.makeStream()

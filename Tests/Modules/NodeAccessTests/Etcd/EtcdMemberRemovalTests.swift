@@ -3,7 +3,7 @@ import Testing
 
 @testable import NodeAccess
 
-/// Whose member leaves etcd with a dead node, and when it may.
+/// Tests which etcd member is removed with a dead node, and when the removal is allowed.
 struct EtcdMemberRemovalTests {
     private static func node(_ number: Int) -> Node {
         let labels: Labels = ["node-role.kubernetes.io/control-plane": ""]
@@ -17,8 +17,8 @@ struct EtcdMemberRemovalTests {
     private static let kubeadm = (1...3).map { member("\($0)", "cp-\($0)", at: "10.0.0.\($0)") }
 
     /// - Parameters:
-    ///   - answering: the members that say something, by their ids.
-    ///   - leader: whom they follow.
+    ///   - answering: the IDs of the members that respond.
+    ///   - leader: the ID of the leader that they report.
     private static func removal(
         _ members: [EtcdStatusReport.Member],
         answering: [String] = ["1", "2"],

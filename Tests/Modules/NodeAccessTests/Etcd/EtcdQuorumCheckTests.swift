@@ -2,7 +2,7 @@ import Testing
 
 @testable import NodeAccess
 
-/// Whether a control-plane node may go, by what etcd says on the others.
+/// Tests whether a control plane node may be drained, based on the etcd status of the other nodes.
 struct EtcdQuorumCheckTests {
     private func answer(
         _ id: String,

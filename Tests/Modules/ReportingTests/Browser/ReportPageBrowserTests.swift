@@ -4,7 +4,7 @@ import Testing
 
 @testable import Reporting
 
-/// The page in the hands of a browser, as a customer opens it; with `make conformance`.
+/// Tests the report page in a real browser. Runs with `make conformance`.
 @Suite(.serialized, .enabled(if: HeadlessBrowser.isEnabled, "make conformance installs the browser"))
 struct ReportPageBrowserTests {
     private static let languages = [ReportLanguage.en, .ko]
@@ -67,7 +67,7 @@ struct ReportPageBrowserTests {
         }
     }
 
-    /// The recorded pictures were looked at by a person before they were put there.
+    /// A person has reviewed the recorded screenshots.
     @Test(arguments: DisplayMode.all) func `the page looks as recorded`(mode: DisplayMode) throws {
         try Self.browse(language: mode.language) { browser in
             try mode.show(in: browser)
@@ -79,7 +79,7 @@ struct ReportPageBrowserTests {
                 return
             }
             let golden = try Data(contentsOf: file).base64EncodedString()
-            // The page itself lets no script fetch anything.
+            // Opens a blank page, because the report's content security policy forbids scripts to fetch anything.
             try browser.open("<!doctype html><title>-</title>")
             let difference = PageAuditScripts.difference(golden, screenshot.base64EncodedString())
             #expect(try browser.evaluate(difference) as? Double ?? 1 < 0.02)
@@ -104,11 +104,11 @@ struct ReportPageBrowserTests {
     }
 }
 
-/// A way in which somebody looks at the page.
+/// The width, color scheme, medium and language in which the page is shown.
 struct DisplayMode: Sendable, CustomTestStringConvertible {
     static let all = [
         DisplayMode(name: "light"), DisplayMode(name: "dark", isDark: true), DisplayMode(name: "korean", language: .ko),
-        // A4 without its margins.
+        // The width of A4 paper without its margins.
         DisplayMode(name: "paper", width: 688, isOnPaper: true),
     ]
 

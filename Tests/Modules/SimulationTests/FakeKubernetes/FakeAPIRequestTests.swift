@@ -2,7 +2,7 @@ import ClusterModel
 import Simulation
 import Testing
 
-/// Requests beyond the contract and the recorded ones.
+/// Tests requests that neither the backend contract nor the recordings cover.
 struct FakeAPIRequestTests {
     private static let n1 = "/api/v1/nodes/n1"
 

@@ -2,7 +2,7 @@ import HTTP
 import Simulation
 import Testing
 
-/// A real client against the real port, beyond what the contract asks of it.
+/// Tests the fake API server with a real HTTP client, beyond what the backend contract covers.
 @Suite(.timeLimit(.minutes(1)))
 struct FakeAPIServerTests {
     private func serving(

@@ -1,7 +1,7 @@
 import Simulation
 import Testing
 
-/// What happens to machines, and what the cluster notices of it.
+/// Tests how the fake cluster reacts to node reboots and failures.
 struct FakeKubernetesNodeTests {
     private func busy() -> FakeKubernetes {
         cluster(node("n1"), node("n2"), web(4), .daemonSet("kube-system", "agent"))

@@ -1,9 +1,9 @@
 import Simulation
 import Testing
 
-/// Objects put in from outside, as a rehearsal does with a snapshot of a real cluster, and what follows from the seed.
+/// Tests loading existing objects into the fake cluster, as from a snapshot, and that the seed makes it deterministic.
 struct FakeKubernetesSeedingTests {
-    /// Another cluster of what the API says of everything in this one, with changes.
+    /// Copies all objects of `original` through its API into a new cluster, and applies `change` to each.
     private func copy(
         of original: inout FakeKubernetes,
         _ change: (inout FakeAPIJSONValue) -> Void = { _ in }

@@ -1,7 +1,8 @@
 import Simulation
 import Testing
 
-/// What controllers, scheduler and kubelets do beyond the contract that the practice cluster has in common with a real one.
+/// Tests the fake controllers, scheduler and kubelets, beyond the contract that the fake cluster shares with a real
+/// one.
 struct FakeKubernetesWorkloadTests {
     private static let path = "/apis/apps/v1/namespaces/shop/deployments/web"
 

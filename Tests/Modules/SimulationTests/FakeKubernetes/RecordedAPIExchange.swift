@@ -2,7 +2,7 @@ import Foundation
 import Simulation
 import Testing
 
-/// One exchange with a real API server: what was sent and what came back.
+/// A recorded request to a real API server, and its response.
 struct RecordedAPIExchange: Sendable {
     let name: String
     var method: String
@@ -31,7 +31,7 @@ struct RecordedAPIExchange: Sendable {
         answer = json["body"] ?? .null
     }
 
-    /// Sends the recorded request as it was.
+    /// Sends the recorded request to the fake cluster.
     func replay(on cluster: inout FakeKubernetes) -> FakeAPIResponse {
         let bytes: [UInt8] =
             switch body {
@@ -43,8 +43,8 @@ struct RecordedAPIExchange: Sendable {
         return cluster.handle(request, now: cluster.now)
     }
 
-    /// Holds the answer against the recorded one: status, headers, and everything in a Status but what differs from
-    /// cluster to cluster (UIDs and revisions).
+    /// Compares the response with the recorded one: status code, headers and the fields of a Status object. Ignores
+    /// UIDs and revisions.
     func expect(_ response: FakeAPIResponse, comparingMessages: Bool = true) {
         #expect(response.status == status, "\(name): \(response.text)")
         for header in ["content-type", "retry-after", "warning"] {

@@ -1,7 +1,7 @@
 import Simulation
 import Testing
 
-/// The practice cluster's answers, held against those of a real API server to the same requests.
+/// Compares the fake cluster's responses with recorded responses of a real API server to the same requests.
 struct RecordedResponseTests {
     private static func running(_ space: String, _ name: String, app: String, ready: Bool = true) -> FakeAPIObject {
         let labels: FakeAPIJSONValue = ["app.kubernetes.io/name": .string(app)]
@@ -13,7 +13,7 @@ struct RecordedResponseTests {
         return FakeAPIObject(kind: .pod, value: pod)
     }
 
-    /// Two machines and some objects at rest.
+    /// A settled cluster with two nodes and the given objects.
     private func with(_ objects: [FakeAPIObject] = []) -> FakeKubernetes {
         var cluster = cluster(node("node-001"), node("node-020"))
         cluster.create(objects)
@@ -26,7 +26,7 @@ struct RecordedResponseTests {
         recording.expect(recording.replay(on: &cluster))
     }
 
-    /// Evictions without a budget, by the pod that each is for.
+    /// Recordings of evictions without a PDB, each with the name suffix of its pod.
     private static let evictionsWithoutBudget = [
         "01-ok-201": "2mh5n", "02-pod-gone-404": "other", "09-uid-mismatch-409": "4q8f9", "09b-rv-mismatch": "4q8f9",
         "11-dryrun-in-body": "4t97h", "11b-dryrun-in-query": "4t97h", "14-policy-v1beta1-body": "6cxlp",
@@ -42,7 +42,7 @@ struct RecordedResponseTests {
         try replay("eviction/\(name)", on: &cluster)
     }
 
-    /// Evictions under budgets.
+    /// Recordings of evictions that PDBs block, each with the objects that it needs.
     private static let blockedEvictions: [String: [FakeAPIObject]] = [
         "03-pdb-minAvailable-1-of-1-429": [
             running("payments", "license-server-74c5546d8c-fwrhz", app: "license-server"),

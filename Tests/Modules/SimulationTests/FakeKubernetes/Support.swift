@@ -2,7 +2,7 @@ import ClusterModel
 import Simulation
 import Testing
 
-/// A moment to start at: 2026-11-23T06:00:00Z.
+/// The start time of the test clusters: 2026-11-23T06:00:00Z.
 let morning = Instant(milliseconds: 1_795_413_600_000)
 
 func node(_ name: String, cpu: String = "4") -> FakeAPIObject { .node(name: name, zone: "a", cpu: cpu) }
@@ -12,7 +12,7 @@ func web(_ replicas: Int, _ pod: FakePodTemplate = FakePodTemplate()) -> FakeAPI
     .deployment("shop", "web", replicas: replicas, pod: pod)
 }
 
-/// A settled cluster of the given objects.
+/// A cluster with the given objects, after all controllers have finished their work.
 func cluster(_ objects: FakeAPIObject..., options: FakeKubernetesOptions = FakeKubernetesOptions()) -> FakeKubernetes {
     var cluster = FakeKubernetes(seed: 1, startingAt: morning, options: options)
     cluster.create(objects)
@@ -58,12 +58,12 @@ extension FakeKubernetes {
         patch("/api/v1/nodes/\(node)", ["spec": ["unschedulable": .bool(cordoned)]], .strategic)
     }
 
-    /// Lets time go on.
+    /// Advances the simulated clock.
     mutating func pass(seconds: Double) { advance(to: now + .seconds(seconds)) }
 
     func nodeObject(_ name: String) -> FakeAPIJSONValue { object(.node, ObjectKey(name: name)) ?? .null }
 
-    /// The pods of an app by name.
+    /// The pods whose `app.kubernetes.io/name` label is `app`.
     func app(_ app: String) -> [FakeAPIJSONValue] {
         objects(.pod).map(\.object).filter { $0["metadata", "labels", "app.kubernetes.io/name"]?.string == app }
     }
@@ -79,7 +79,7 @@ extension FakeKubernetes {
         return subscription
     }
 
-    /// What a watch reports until now, decoded.
+    /// Polls the watch and decodes its new events.
     func events(_ watch: inout WatchSubscription) -> [FakeAPIJSONValue] {
         poll(&watch).bytes.split(separator: UInt8(ascii: "\n")).compactMap { try? FakeAPIJSONValue(parsing: Array($0)) }
     }
@@ -98,7 +98,7 @@ extension FakeAPIJSONValue {
         self["status", "conditions"]?.array?.first { $0["type"]?.string == type }
     }
 
-    /// Each taint as KEY:EFFECT.
+    /// The node's taints, each as `KEY:EFFECT`.
     var taints: [String] {
         (self["spec", "taints"]?.array ?? []).map { "\($0["key"]?.string ?? ""):\($0["effect"]?.string ?? "")" }
     }

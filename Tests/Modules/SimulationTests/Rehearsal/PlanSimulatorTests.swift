@@ -9,9 +9,9 @@ import Testing
 @testable import Simulation
 
 struct PlanSimulatorTests {
-    /// Expects that every night serves all six nodes in time.
+    /// Expects that every simulated run finishes all six nodes in time.
     ///
-    /// - Returns: the workloads that were missed, each with its share of the nights.
+    /// - Returns: The workloads that had an outage, each with its share of the runs.
     @discardableResult private func outageShares(
         on cluster: Cluster,
         waivers: [Waiver] = [],
@@ -199,7 +199,7 @@ struct PlanSimulatorTests {
 
     @Test func `a bad update stops the run after the first nodes`() async {
         let cost = await ShopCluster.rehearsal().simulateBadUpdate(runs: 4)
-        // Two may be out at once.
+        // Two nodes may be in maintenance at once.
         #expect(cost.unnoticed == 0 && (1...2).contains(cost.worst))
         let careful = MaintenancePolicy(maxOut: .count(2), canary: CanaryPolicy(nodes: 1, soak: .zero))
         #expect(await ShopCluster.rehearsal(careful, rates: FaultRates()).simulateBadUpdate(runs: 4).worst == 1)
@@ -220,7 +220,7 @@ struct PlanSimulatorTests {
 
     @Test func `workloads with several pods survive a node failure at any stage`() async {
         let sweep = await ShopCluster.rehearsal().simulateNodeFailures(maxCases: TestThoroughness.cases(9, of: 36))
-        // Six nodes at six stages.
+        // Six nodes times six stages.
         #expect(sweep.possible == 36 && sweep.cases == TestThoroughness.cases(9, of: 36))
         #expect(sweep.causedOutages.isEmpty, "\(sweep.causedOutages)")
     }
@@ -251,7 +251,7 @@ struct PlanSimulatorTests {
     @Test func `200 simulated runs expose a bug in which a deleted node blocks other nodes`() async {
         let forgetful = await upgrade(out: 1, rates: FaultRates()) { BuggyWaveValidator(judge: $0) }.simulateRuns(200)
         let sound = await upgrade(out: 1, rates: FaultRates()).simulateRuns(200)
-        // As long as a wave without a proof waits before others go first, or the run halts.
+        // A wave that cannot be validated waits this long. Then other waves go first, or the run halts.
         let recoverTimeout = RunTimeouts().recover / .seconds(1)
         let kept = zip(forgetful, sound).filter { forgetful, sound in
             guard let usual = sound.duration else { return false }
@@ -261,7 +261,7 @@ struct PlanSimulatorTests {
     }
 }
 
-/// As the product once judged: it looks for every node that is still to come, and proves nothing where one is gone.
+/// Reproduces an old bug: rejects every wave if any remaining node has been deleted from the cluster.
 private struct BuggyWaveValidator: WaveValidator {
     let judge: any WaveValidator
 

@@ -3,7 +3,7 @@ import Planning
 import Rollout
 import Simulation
 
-/// Six nodes with a shop of three pods that may not share a node, a database of three, and a tool of one pod.
+/// A test cluster with six nodes and three workloads: `web` and `db` with three pods each, and `tool` with one pod.
 enum ShopCluster {
     static func cluster() -> Cluster {
         let allocatable = Resources(cpu: 4_000, memory: 8 << 30, pods: 110)
@@ -22,7 +22,7 @@ enum ShopCluster {
         return Cluster(nodes: nodes, pods: pods, workloads: workloads, budgets: budgets)
     }
 
-    /// One budget in place of both, for all pods of these apps; its name is `all`.
+    /// The cluster with a single PDB named `all` for the pods of `apps`, instead of the two usual PDBs.
     static func cluster(
         under rule: DisruptionBudget.Rule,
         keptBy managingOperator: DisruptionBudget.ManagingOperator? = nil,
@@ -38,7 +38,7 @@ enum ShopCluster {
         return cluster
     }
 
-    /// Nothing goes wrong in its nights, unless the rates say so.
+    /// A simulator for a plan on `cluster`. By default, it injects no faults.
     static func rehearsal(
         of purpose: PlanRequest.PlanKind = .maintenance,
         on cluster: Cluster = ShopCluster.cluster(),
@@ -71,7 +71,7 @@ enum ShopCluster {
 }
 
 extension Cluster {
-    /// With a change to the pods of these names, or to all.
+    /// A copy with `change` applied to the named pods, or to all pods if there are no names.
     func changing(_ names: String..., by change: (inout Pod) -> Void) -> Cluster {
         var changed = pods
         for index in changed.indices where names.isEmpty || names.contains(pods[index].id.name) {

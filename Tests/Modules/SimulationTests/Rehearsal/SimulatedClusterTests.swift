@@ -4,7 +4,7 @@ import Testing
 
 @testable import Simulation
 
-/// What happens in a simulated cluster beside the campaign, and what its API answers then.
+/// Tests how a simulated cluster reacts to events outside of the run, and what its API returns then.
 struct SimulatedClusterTests {
     private static func simulatedCluster(_ cluster: Cluster = ShopCluster.cluster()) -> SimulatedCluster {
         let input = SimulationInput(cluster)
@@ -64,7 +64,7 @@ struct SimulatedClusterTests {
         var simulated = Self.simulatedCluster(
             ShopCluster.cluster(under: rule, keptBy: managingOperator, apps: ["web", "tool"])
         )
-        // Two stand on node-3, and one on node-1.
+        // `web-1` and `tool-0` are on node-3, and `web-0` is on node-1.
         let answers = [simulated.evict(uid: "web-1"), simulated.evict(uid: "tool-0")]
         let other = simulated.evict(uid: "web-0")
         #expect(answers == [.admitted, .admitted] && other == .budgetSpent(message: "its budget is spent"))
@@ -106,7 +106,7 @@ struct SimulatedClusterTests {
         topologyKey: "rack"
     )
 
-    /// `web` stands on the nodes 1, 3 and 5, and `tool` on node 3, which leaves. Only node 6 has a rack of its own.
+    /// `web` runs on the nodes 1, 3 and 5. `tool` runs on node 3, which is drained. Only node 6 is in another rack.
     @Test(arguments: [
         ("apart", ["node-6"]), ("beside", ["node-1", "node-2", "node-4", "node-5"]), ("port", ["node-2"]),
     ])
