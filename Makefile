@@ -10,8 +10,8 @@ LAB_PACKAGES := etcd-server openssl curl git iptables iproute2 util-linux haprox
 # The programs that read Evenkeel's output in tests, and the fonts of the recorded screenshots.
 OUTPUT_TEST_PACKAGES := chromium prometheus fonts-dejavu-core fonts-nanum tmux
 # The tests that start real servers and processes, and so depend on timing.
-TIMED := SSHTests 'Processes/R' 'Processes/[S-Z]' NodeAccessTests 'Processes/[A-J]' \
-  'EvenkeelCommandsTests\.(?!Processes)' 'Processes/[K-Q]'
+TIMED := SSHTests 'EndToEndTests/R' 'EndToEndTests/[S-Z]' NodeAccessTests 'EndToEndTests/[A-J]' \
+  'EvenkeelCommandsTests\.(?!EndToEndTests)' 'EndToEndTests/[K-Q]'
 # All tests, split into parts that run in parallel. The part `-` has the remaining tests.
 PARTS := $(TIMED) 'ExecutionTests|ReportingTests' - 'ContractTests|SimulationTests' PlanningTests
 # `make test` runs a sample of the random cases, and `make thorough` runs all. Only `make soak` runs all cases of these suites.
@@ -119,7 +119,7 @@ smoke: setup ## Run the demo, and maintain a real Kubernetes control plane and r
 	    $(CURDIR)/Tests/Lab/compose-campaign.sh $(CURDIR)/.build/debug/evenkeel 3; \
 	fi; } & \
 	timeout 900 Tests/Lab/control-plane.sh run --nodes 8 --workloads Tests/Lab/workloads.json -- \
-	  $(RUN_TESTS) --filter "Conformance/ECSMaintenanceTests|Conformance/ProcessKillTests|Conformance/ConcurrentUserTests" && wait $$!
+	  $(RUN_TESTS) --filter "Conformance/FullRunTests|Conformance/ProcessKillTests|Conformance/ConcurrentUserTests" && wait $$!
 
 # The cases of Tests/Lab/kubeadm/cases.py to run. The default is all cases.
 CASES ?=
