@@ -14,13 +14,15 @@ package enum HaltCode: String, Hashable, Sendable, Codable {
     case interrupted
     case other
 
-    /// Derives the halt code from the text of the halt reason. Older Evenkeel releases stored only this text in the
-    /// journal. The whole sentence must match, because a reason can end with a step's output, which may contain any
-    /// words.
-    package init(legacyReason text: String) {
+    /// Returns the code of a halt in the journal. Older builds stored no code, or `other` for an interrupted run, so the
+    /// text of the reason decides in these cases. The whole sentence must match, because a reason can end with a step's
+    /// output, which may contain any words.
+    package init(stored: HaltCode?, reason text: String) {
         let wave = text.split(separator: " ").dropFirst().first.flatMap { Int($0) }
         if text == "interrupted" {
             self = .interrupted
+        } else if let stored {
+            self = stored
         } else {
             self = wave.map { "wave \($0) is done, and the run was to end there" } == text ? .lastWave : .other
         }

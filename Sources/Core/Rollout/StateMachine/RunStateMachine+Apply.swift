@@ -27,7 +27,7 @@ extension RunStateMachine {
         case .drifted(let reason): stopReason = stopReason ?? reason
         case .halted(let reason, let code):
             conclusion = .halted(reason: reason)
-            haltCode = code ?? HaltCode(legacyReason: reason)
+            haltCode = HaltCode(stored: code, reason: reason)
         case .finished: conclusion = .finished
         case .resumed: resume(at: instant)
         case .steering(let nodes):

@@ -147,7 +147,7 @@ extension RunSummary {
         }
         if let gate = stateMachine.failedGate { return gate }
         if let cause = stateMachine.stopReason, !stateMachine.stopsOnRequest { return cause }
-        guard let halt = process.halt, halt.code ?? HaltCode(legacyReason: halt.reason) == .other else { return nil }
+        guard let halt = process.halt, HaltCode(stored: halt.code, reason: halt.reason) == .other else { return nil }
         return halt.reason
     }
 }
