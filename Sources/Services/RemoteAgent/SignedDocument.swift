@@ -44,7 +44,7 @@ package struct SignedDocument: Hashable, Sendable {
     package func read<Value: Decodable>(_ type: Value.Type) throws(AgentOrderRejectedError) -> Value {
         do { return try JSONDecoder().decode(type, from: payload) } catch {
             DebugLog.dropped(error)
-            throw AgentOrderRejectedError("is no \(type) of Evenkeel, or not a whole one")
+            throw AgentOrderRejectedError("is not a complete order or report of Evenkeel")
         }
     }
 

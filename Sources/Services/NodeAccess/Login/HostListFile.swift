@@ -22,7 +22,7 @@ package enum HostListFile {
             if name.isEmpty || name.hasPrefix("#") { continue }
             if name.contains(where: { "[],;=".contains($0) }) || name.hasSuffix(":") {
                 throw UserError(
-                    "\(path):\(index + 1): `\(name)` is no host name or address. From an inventory of Ansible, make the list with "
+                    "\(path):\(index + 1): `\(name)` is not a host name or address. From an inventory of Ansible, make the list with "
                         + "`ansible all -i \(ShellQuoting.quoted(path)) --list-hosts | tail -n +2 > hosts`"
                 )
             }
