@@ -9,13 +9,13 @@ struct DroppedErrorTests {
     /// The uses of `try?` whose error is not a failure. A cancelled sleep is allowed in every file.
     private static let allowedUses = [
         // These try one decoding after another.
-        "try? container.decode(", "try? decoder.decode(Document.self",
+        "try? container.decode(", "try? decoder.decode(VectorResponse.self",
         // A host that is not an IP address is resolved by name.
         "try? SocketAddress(ipAddress: endpoint.host",
         // The future never fails.
         "try? await closed.get()",
         // The pipe that wakes the HTTP thread does not block, so it can be full or empty.
-        "try? bell.ring.writeAll(", "try? withUnsafeTemporaryAllocation(",
+        "try? wakeUpPipe.ring.writeAll(", "try? withUnsafeTemporaryAllocation(",
     ]
 
     /// The source files without their comment lines.

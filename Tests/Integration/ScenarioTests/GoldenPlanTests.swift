@@ -52,7 +52,7 @@ private struct PlanTranscript {
         let campaign = PlanRequest(purpose: purpose)
         let plan = Planner(cluster: cluster, policy: MaintenancePolicy(), request: campaign, createdAt: now).plan()
         let (totals, bounds) = (plan.totals, plan.bounds)
-        lines.append("# \(purpose)")
+        lines.append(purpose == .maintenance ? "# service" : "# \(purpose)")
         lines.append(
             "waves \(totals.waves) of \(bounds.waves), rounds \(totals.rounds) of \(bounds.rounds), "
                 + "evictions \(totals.evictions) of \(bounds.evictions)"

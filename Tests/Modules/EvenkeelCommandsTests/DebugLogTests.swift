@@ -51,7 +51,7 @@ extension EndToEndTests {
                 await site.server.withCluster { ($0.faults.overloadRetryAfter, $0.faults.overloadedRequests) = (1, 1) }
                 try await site.run("lock show --log-file debug.log")
                 site.scratch.expectLogEntry("kubernetes request method=GET", "status=429 duration=")
-                site.scratch.expectLogEntry("retry kubernetes attempt=1 delay=1000ms error=ControlError.unreachable")
+                site.scratch.expectLogEntry("retry kubernetes attempt=1 delay=1000ms error=ClusterAPIError.unreachable")
             }
         }
 

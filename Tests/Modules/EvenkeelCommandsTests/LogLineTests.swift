@@ -33,7 +33,7 @@ struct LogLineTests {
             DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "hunter2")),
         ]
         let expected = [
-            "Objection", "Wrapper(cause: refused, file: plan.json)", "SSHError.timedOut(banner, after: 2000ms)",
+            "UserError", "Wrapper(cause: refused, file: plan.json)", "SSHError.timedOut(banner, after: 2000ms)",
             "DecodingError.dataCorrupted",
         ]
         #expect(errors.map(ErrorSummary.text) == expected)

@@ -8,16 +8,16 @@ struct OperationsPageTests {
     /// in virtual time.
     private static let virtual = [
         "FAILED while being prepared: …": "a node that cannot be prepared does not hold the others up",
-        "…, which the other nodes follow, …": "nothing goes on without the node that the others follow",
+        "…, which the other nodes follow, …": "the run halts if the node that must go first fails or is skipped",
         "Ready, but not fit for work … after its service: …": "a node is back once its agents, devices and drivers are",
         "no pod has started there … after its service": "the probe pod keeps the node cordoned",
         "was uncordoned, but no pod has started there in …": "without the right to create pods, the first pod finds it",
         "was back in service, and has not been Ready for …": "a maintained node that stays NotReady fails",
         "the maintenance window has closed: …":
-            "nodes that are out stop after their step until the next window, where the policy says so",
-        "the canary wave did not hold: …": "a canary that hurts a workload holds the next wave back",
-        "gate “…”: …": "a gate that stays closed halts the run before anything is cordoned, and resume looks again",
-        "The clock was changed": "a clock that jumps costs nothing, and the journal's time does not go back",
+            "with the pause policy, nodes in maintenance stop after their step until the next window",
+        "the canary wave did not hold: …": "a degraded workload after the canary delays the next wave",
+        "gate “…”: …": "a gate that stays closed halts the run before any cordon",
+        "The clock was changed": "a run survives a clock jump, and journal timestamps never go back",
     ]
 
     @Test func `every reason and every recipe of the pages has its test`() throws {
@@ -27,7 +27,8 @@ struct OperationsPageTests {
         #expect(names.count > 16)
         let tests = try Self.sources("Tests")
         for name in names {
-            #expect(tests.contains("func `\(Self.virtual[name] ?? name)"), "nobody tries “\(name)”")
+            let hasTest = tests.contains("func `\(Self.virtual[name] ?? name)")
+            #expect(hasTest, "no test covers “\(name)”")
         }
     }
 

@@ -81,7 +81,7 @@ struct RunTakeoverTests {
         }
         let old = try disk(of: "a", dyingAt: crashPoint)
         let moved = try disk(of: "moved", dyingAt: voyage.crashPoints + 60)
-        expectStop(of: voyage, with: old, by: ["journalCutOff"], "at the old place")
+        expectStop(of: voyage, with: old, by: ["journalTruncated"], "at the old place")
         voyage.change { $0.journal = moved }
         try voyage.finish(holder: "moved")
     }
@@ -92,7 +92,7 @@ struct RunTakeoverTests {
     ) throws {
         let voyage = try makeSimulation().crash(at: crashPoint)
         let disk = voyage.state.journal
-        expectStop(of: voyage, with: Array(disk.dropLast(disk.count / 2)), by: ["journalCutOff"], "after a cut")
+        expectStop(of: voyage, with: Array(disk.dropLast(disk.count / 2)), by: ["journalTruncated"], "after a cut")
         #expect(try voyage.fetchJournal())
         try voyage.finish(holder: "b", takesOver: true)
     }

@@ -288,7 +288,7 @@ extension VerifierMutationTests {
         every("anti-affinity of a pod at rest violated", departures) { plan, step in
             plan.add("guard-1", on: step.move.to) { $0.owner?.kind = "DaemonSet" }
             plan["guard-1"].podAntiAffinity = [term(String(step.name.prefix { $0 != "-" }), hostKey)]
-            return step.refused(by: "foreignAntiAffinity")
+            return step.refused(by: "existingAntiAffinity")
         },
         redirected("skew broken", app: "web", by: "spread") { step, to in
             // Tainted, cordoned and drained nodes do not count as eligible domains.

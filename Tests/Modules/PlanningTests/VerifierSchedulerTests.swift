@@ -32,7 +32,7 @@ struct VerifierSchedulerTests {
             }
         }
         #expect((120...480).contains(accepted))
-        let affinities: Set = ["antiAffinity", "foreignAntiAffinity", "affinity", "affinityKey"]
+        let affinities: Set = ["antiAffinity", "existingAntiAffinity", "affinity", "affinityKey"]
         #expect(rules == affinities.union(["spread", "spreadKey", "hostPort", "nodeSelector"]))
     }
 

@@ -11,7 +11,7 @@ struct KoreanDashboardTests {
             "Sources/CLI/EvenkeelCommands/Run/Output/RunLogFormatter.swift", "private func line(for event",
             "private func details"
         ),
-        ("Sources/Services/Execution/NodeStatusText.swift", "package func text(of", "private func wait("),
+        ("Sources/Services/Execution/NodeStatusText.swift", "package func text(of", "private func withProcessNote("),
     ]
 
     @Test(arguments: sources) func `every line of the log and of the nodes is also there in Korean`(
