@@ -15,15 +15,15 @@ extension BenchmarkSection {
         let path = folder + "/observations.sqlite"
         let year = AvailabilityBenchmarkData()
         let written = try await BenchmarkMeasurement.measuring("observations written", count: year.count) {
-            let file = try ObservationDatabase.open(path: path)
+            let file = try HealthDatabase.open(path: path)
             try await year.write(to: file)
             try file.close()
         }
         let size = (try FileManager.default.attributesOfItem(atPath: path)[.size] as? NSNumber)?.doubleValue ?? 0
         print("database: \(Int(size / 1_048_576)) MiB, \(Int(size / 1024 / 365)) KiB a day of 10,000 changes")
-        var report: PeriodReport?
+        var report: AvailabilityReport?
         let month = try await BenchmarkMeasurement.measuring("monthly report", count: 1) {
-            let file = try ObservationDatabase.openForReading(path: path)
+            let file = try HealthDatabase.openForReading(path: path)
             let watch = try await file?.record(in: year.month.interval) ?? RecordedClusterHealth()
             let ledger = AvailabilityHistory(cluster: "bench", watch: watch, runs: [], now: year.month.interval.end)
             report = ledger.report(on: year.month, objectives: [year.objective])
@@ -48,16 +48,16 @@ private struct AvailabilityBenchmarkData {
 
     var month: ReportPeriod {
         let end = start + .seconds(days * 86_400)
-        return ReportPeriod(Interval(from: end + .seconds(-31 * 86_400), to: end), name: "last month", zone: .gmt)
+        return ReportPeriod(TimeRange(from: end + .seconds(-31 * 86_400), to: end), name: "last month", zone: .gmt)
     }
 
-    let objective = NamedObjective(
+    let objective = WorkloadSLO(
         name: "team-1/*",
-        objective: AvailabilityObjective(availability: 0.999, window: .seconds(30 * 86_400)),
+        objective: AvailabilitySLO(availability: 0.999, window: .seconds(30 * 86_400)),
         matches: { $0.namespace == "team-1" }
     )
 
-    func write(to file: ObservationDatabase) async throws {
+    func write(to file: HealthDatabase) async throws {
         let begin = try await file.beginSpan(everything, at: start)
         for day in 0..<days {
             let midnight = start + .seconds(day * 86_400)
@@ -66,15 +66,15 @@ private struct AvailabilityBenchmarkData {
         }
     }
 
-    private var everything: [WatchedHealthSample] {
+    private var everything: [HealthObservation] {
         (0..<5000).map { Self.workload($0, at: start, healthy: 3) }
             + (0..<1000).map { Self.node($0, at: start, ready: true) }
     }
 
     /// Returns the changes of one day: 90% of the workloads lose pods briefly, and half of the nodes are briefly not
     /// Ready.
-    private func changes(after midnight: Instant, day: Int) -> [WatchedHealthSample] {
-        (0..<4500).flatMap { index -> [WatchedHealthSample] in
+    private func changes(after midnight: Instant, day: Int) -> [HealthObservation] {
+        (0..<4500).flatMap { index -> [HealthObservation] in
             let number = (index + day) % 5000
             let at = midnight + .milliseconds(Int64(index) * 19_000)
             let healthy = (index + day) % 97 == 0 ? 0 : 2
@@ -83,7 +83,7 @@ private struct AvailabilityBenchmarkData {
                 Self.workload(number, at: at + .seconds(12), healthy: 3),
             ]
         }
-            + (0..<500).flatMap { index -> [WatchedHealthSample] in
+            + (0..<500).flatMap { index -> [HealthObservation] in
                 let number = (index * 2 + day) % 1000
                 let at = midnight + .milliseconds(Int64(index) * 170_000)
                 return [
@@ -92,13 +92,13 @@ private struct AvailabilityBenchmarkData {
             }
     }
 
-    private static func workload(_ number: Int, at instant: Instant, healthy: Int) -> WatchedHealthSample {
+    private static func workload(_ number: Int, at instant: Instant, healthy: Int) -> HealthObservation {
         let id = WorkloadID(kind: "Deployment", namespace: "team-\(number % 50)", name: "app-\(number)")
-        return WatchedHealthSample(at: instant, subject: .workload(id), healthy: healthy, wanted: 3)
+        return HealthObservation(at: instant, subject: .workload(id), healthy: healthy, wanted: 3)
     }
 
-    private static func node(_ number: Int, at instant: Instant, ready: Bool) -> WatchedHealthSample {
-        WatchedHealthSample(
+    private static func node(_ number: Int, at instant: Instant, ready: Bool) -> HealthObservation {
+        HealthObservation(
             at: instant,
             subject: .node("node-\(number)"),
             healthy: ready ? 1 : 0,

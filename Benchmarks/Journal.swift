@@ -75,7 +75,7 @@ private enum JournalBenchmarkData {
                 .evictionAdmitted(node: node, pod: pod, uid: uid), .podGone(node: node, pod: pod, uid: uid),
             ]
         }
-        let done = StepReport(name: "patch", outcome: .done, output: "installed\n")
+        let done = PlaybookStepResult(name: "patch", outcome: .done, output: "installed\n")
         return [.cordoned(node: node)] + pods + [
             .drained(node: node), .stepFinished(node: node, step: 0, report: done), .verified(node: node),
             .uncordoned(node: node),

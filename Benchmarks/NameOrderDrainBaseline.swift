@@ -15,7 +15,7 @@ struct NameOrderDrainBaseline {
     var everPending: Int { waited.count }
 
     private let cluster: Cluster
-    private var free: [Resources]
+    private var free: [ResourceAmounts]
     private var isCordoned: [Bool]
     private var podsOnNode: [[Int]]
     private var pending: [Int] = []

@@ -59,7 +59,7 @@ package protocol ClusterBackend: ClusterMaintenanceAPI {
     /// Finds the container images that the pods of a workload need.
     var images: (any WorkloadImageSource)? { get }
     /// Reads the orchestrator's own health data.
-    var health: (any HealthSource)? { get }
+    var health: (any ClusterHealthSource)? { get }
     /// Takes snapshots of the cluster that can be saved to a file.
     var snapshots: (any SnapshotSource)? { get }
 
@@ -77,7 +77,7 @@ extension ClusterBackend {
     package var poweredOffNodes: (any PoweredOffNodeAPI)? { nil }
     package var eventRecorder: (any EventRecorder)? { nil }
     package var images: (any WorkloadImageSource)? { nil }
-    package var health: (any HealthSource)? { nil }
+    package var health: (any ClusterHealthSource)? { nil }
     package var snapshots: (any SnapshotSource)? { nil }
 }
 

@@ -67,7 +67,7 @@ package protocol ClusterMaintenanceAPI: Sendable {
     func cancelWaits()
 
     /// Acquires or renews the cluster's Lease for `holder`.
-    func acquireLease(holder: String, duration: Duration) async throws -> LeaseOutcome
+    func acquireLease(holder: String, duration: Duration) async throws -> LeaseAcquisitionResult
 
     /// Returns when the present holder acquired the Lease. Each new holder has a later acquire time than all earlier
     /// holders, even with clock skew.
@@ -133,9 +133,13 @@ package enum CordonOutcome: Hashable, Sendable, Codable {
     case alreadyOurs
     /// A user, another tool or another run has already cordoned the node, so nothing was written. `owner` is the run
     /// that cordoned the node, if Evenkeel's annotation names one.
-    case foreign(owner: String?)
+    case cordonedByOther(owner: String?)
     /// The node no longer exists.
     case gone
+
+    private enum CodingKeys: String, CodingKey {
+        case cordoned, alreadyOurs, cordonedByOther = "foreign", gone
+    }
 }
 
 package enum UncordonOutcome: Hashable, Sendable, Codable {
@@ -143,7 +147,11 @@ package enum UncordonOutcome: Hashable, Sendable, Codable {
     /// The node was schedulable already, or is gone.
     case nothingToDo
     /// The node was not uncordoned, because its cordon was not set by the owner that asked for the uncordon.
-    case foreign(owner: String?)
+    case cordonedByOther(owner: String?)
+
+    private enum CodingKeys: String, CodingKey {
+        case uncordoned, nothingToDo, cordonedByOther = "foreign"
+    }
 }
 
 package enum EvictionOutcome: Hashable, Sendable, Codable {
@@ -152,9 +160,9 @@ package enum EvictionOutcome: Hashable, Sendable, Codable {
     /// HTTP 404, or another pod now has the same name.
     case gone
     /// HTTP 429 with a DisruptionBudget cause: the PDB allows no more disruptions for now.
-    case budgetSpent(message: String)
+    case blockedByBudget(message: String)
     /// HTTP 429 because the disruption controller has not yet processed the PDB.
-    case budgetNotCounted(retryAfter: Duration)
+    case budgetNotProcessed(retryAfter: Duration)
     /// HTTP 429 from an overloaded API server. This says nothing about the pod.
     case overloaded(retryAfter: Duration)
     /// An admission webhook or policy denied the eviction, with any status code. A Kubernetes operator may have denied
@@ -164,9 +172,14 @@ package enum EvictionOutcome: Hashable, Sendable, Codable {
     case impossible(message: String)
     /// The pod's namespace is being deleted, and the pod with it.
     case namespaceTerminating
+
+    private enum CodingKeys: String, CodingKey {
+        case admitted, gone, blockedByBudget = "budgetSpent", budgetNotProcessed = "budgetNotCounted", overloaded,
+            denied, impossible, namespaceTerminating
+    }
 }
 
-package enum LeaseOutcome: Hashable, Sendable {
+package enum LeaseAcquisitionResult: Hashable, Sendable {
     case held
     /// Another holder has the Lease. `renewed` is the time of its last renewal.
     case heldBy(String, renewed: Instant?)

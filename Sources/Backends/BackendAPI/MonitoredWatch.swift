@@ -53,7 +53,7 @@ package struct MonitoredWatch: Sendable {
         var (isLost, rejections) = (false, 0)
         var timeout = Self.watchTimeout
         while true {
-            let lastResponse = LastResponseTracker(timeout: timeout)
+            let lastResponse = APIResponseTracker(timeout: timeout)
             let begin = time.now
             do {
                 try await watchUntilTimeout(lastResponse, emit)
@@ -77,7 +77,7 @@ package struct MonitoredWatch: Sendable {
 
     /// Forwards watch events until the watch times out. No event is emitted after the timeout.
     private func watchUntilTimeout(
-        _ lastResponse: LastResponseTracker,
+        _ lastResponse: APIResponseTracker,
         _ emit: @escaping @Sendable (ClusterWatchEvent) -> Void
     ) async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
@@ -90,7 +90,7 @@ package struct MonitoredWatch: Sendable {
     }
 
     private func forwardEvents(
-        _ lastResponse: LastResponseTracker,
+        _ lastResponse: APIResponseTracker,
         _ emit: @Sendable (ClusterWatchEvent) -> Void
     ) async throws {
         for try await observation in startWatch() {
@@ -111,7 +111,7 @@ package struct MonitoredWatch: Sendable {
     /// Sends liveness checks at a fixed interval. A check does not wait for the previous one, because a slow server is
     /// still alive.
     private func checkLivenessRepeatedly(
-        _ lastResponse: LastResponseTracker,
+        _ lastResponse: APIResponseTracker,
         _ emit: @escaping @Sendable (ClusterWatchEvent) -> Void
     ) async throws {
         try await withThrowingDiscardingTaskGroup { group in
@@ -127,7 +127,7 @@ package struct MonitoredWatch: Sendable {
     /// when the check was sent.
     private func checkLiveness(
         at sentAt: Instant,
-        _ lastResponse: LastResponseTracker,
+        _ lastResponse: APIResponseTracker,
         _ emit: @Sendable (ClusterWatchEvent) -> Void
     ) async throws {
         do {
@@ -141,7 +141,7 @@ package struct MonitoredWatch: Sendable {
         if lastResponse.recordResponse(sentAt: sentAt, receivedAt: time.now) { emit(.upToDate(sentAt)) }
     }
 
-    private func waitForTimeout(_ lastResponse: LastResponseTracker) async throws {
+    private func waitForTimeout(_ lastResponse: APIResponseTracker) async throws {
         repeat {
             try await time.sleep(until: time.now + Self.checkInterval)
         } while !lastResponse.isOverdue(at: time.now)
@@ -160,7 +160,7 @@ extension ClusterMaintenanceAPI {
 }
 
 /// Tracks when the API server last responded. Tracking starts with the first snapshot.
-private final class LastResponseTracker: Sendable {
+private final class APIResponseTracker: Sendable {
     private typealias Timestamps = (first: Instant, moment: Instant, arrival: Instant)
 
     private let timeout: Duration

@@ -31,7 +31,7 @@ extension ECSCluster: ClusterBackend {
 
     package func cordon(node: String, owner: String) async throws -> CordonOutcome {
         guard let host = try await instance(node) else { return .gone }
-        if host.owner != owner, host.isDraining || host.owner != nil { return .foreign(owner: host.owner) }
+        if host.owner != owner, host.isDraining || host.owner != nil { return .cordonedByOther(owner: host.owner) }
         _ = uncordonedHosts.withLock { $0.remove(node) }
         if host.owner == owner { return .alreadyOurs }
         try await requireLease()
@@ -41,7 +41,7 @@ extension ECSCluster: ClusterBackend {
 
     package func uncordon(node: String, cordonedBy owner: String?) async throws -> UncordonOutcome {
         guard let host = try await instance(node), host.isDraining || host.owner != nil else { return .nothingToDo }
-        if host.owner != owner { return .foreign(owner: host.owner) }
+        if host.owner != owner { return .cordonedByOther(owner: host.owner) }
         try await requireLease()
         // First note that this host is being uncordoned. An eviction drains every host with this run's
         // `evenkeel.cordoned-by` attribute, so it could otherwise drain this host again.

@@ -1,7 +1,7 @@
 package import BackendAPI
 import ClusterModel
 
-extension ECSCluster: LeasingBackend {
+extension ECSCluster: LeaseCapableBackend {
     package var leaseStore: any LeaseStore { ECSLeaseStore(cluster: self) }
 }
 

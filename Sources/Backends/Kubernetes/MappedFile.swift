@@ -7,7 +7,7 @@ enum MappedFile {
     /// - Throws: `POSIXError`.
     static func withBytes<Value>(
         of path: String,
-        _ body: (UnsafeRawBufferPointer, MappedPageReleaser?) throws -> Value
+        _ body: (UnsafeRawBufferPointer, MemoryPageReleaser?) throws -> Value
     ) throws -> Value {
         let descriptor = open(path, O_RDONLY | O_CLOEXEC)
         if descriptor < 0 { throw failure() }
@@ -25,7 +25,7 @@ enum MappedFile {
         }
         defer { munmap(start, size) }
         madvise(start, size, MADV_SEQUENTIAL)
-        return try body(UnsafeRawBufferPointer(start: start, count: size), MappedPageReleaser(start: start))
+        return try body(UnsafeRawBufferPointer(start: start, count: size), MemoryPageReleaser(start: start))
     }
 
     private static func failure() -> POSIXError { POSIXError(POSIXErrorCode(rawValue: errno) ?? .EIO) }
@@ -34,9 +34,9 @@ enum MappedFile {
 /// Releases the pages of a mapped file that were already read, so that a large snapshot does not fill the memory.
 ///
 /// Released pages stay readable: the kernel loads them again.
-final class MappedPageReleaser {
+final class MemoryPageReleaser {
     private let start: UnsafeMutableRawPointer
-    private var nextReleaseOffset = MappedPageReleaser.step
+    private var nextReleaseOffset = MemoryPageReleaser.step
     private static let step = 32 << 20
 
     init(start: UnsafeMutableRawPointer) { self.start = start }

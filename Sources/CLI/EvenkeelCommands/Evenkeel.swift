@@ -93,7 +93,7 @@ package struct Evenkeel: AsyncParsableCommand {
         } catch let code as ExitCode {
             exit(withError: code)
         } catch  where exitCode(for: error).isSuccess {
-            Console.printStyled(HelpShortener.shortened(fullMessage(for: error)))
+            Console.printStyled(HelpTextShortener.shortened(fullMessage(for: error)))
             exit()
         } catch {
             // Print a usage error in one line, as all other errors are printed.

@@ -40,16 +40,16 @@ package struct AvailabilityTotals: Hashable, Sendable {
     package init(
         own: HealthTimeline?,
         budgets: [HealthTimeline] = [],
-        window: Interval,
-        maintenance: [Interval],
-        observedPeriods: [Interval] = []
+        window: TimeRange,
+        maintenance: [TimeRange],
+        observedPeriods: [TimeRange] = []
     ) {
         belowBudget = budgets.flatMap { $0.belowWanted(in: window) }.union.duration
         plannedBelowBudget = Self.plannedBelow(budgets, in: window, maintenance)
         let timelines = own.map { [$0] } ?? budgets
         unobserved = timelines.flatMap { $0.unobservedSinceFirstStep(in: window) }.union.duration
         guard let own else { return }
-        let before = Interval(
+        let before = TimeRange(
             from: window.start,
             to: max(window.start, min(own.steps.first?.at ?? window.end, window.end))
         )
@@ -68,15 +68,15 @@ package struct AvailabilityTotals: Hashable, Sendable {
     /// began during a maintenance, even if it began before `window`.
     private static func plannedBelow(
         _ budgets: [HealthTimeline],
-        in window: Interval,
-        _ maintenance: [Interval]
+        in window: TimeRange,
+        _ maintenance: [TimeRange]
     ) -> Duration {
         guard !maintenance.isEmpty, let first = budgets.compactMap({ $0.steps.first?.at }).min() else { return .zero }
-        let below = budgets.flatMap { $0.belowWanted(in: Interval(from: first, to: window.end)) }.union
+        let below = budgets.flatMap { $0.belowWanted(in: TimeRange(from: first, to: window.end)) }.union
         return below.planned(by: maintenance).compactMap { $0.intersection(window) }.duration
     }
 
-    private mutating func add(_ outages: [Outage], planned: [Interval]) {
+    private mutating func add(_ outages: [Outage], planned: [TimeRange]) {
         for outage in outages {
             down += outage.down
             self.outages += 1
@@ -145,15 +145,15 @@ extension AvailabilityTotals {
 extension HealthTimeline {
     /// Returns the periods in `window` in which the object was not observed. The time before the object's first
     /// observation is omitted, because the object may not have existed then.
-    package func unobservedSinceFirstStep(in window: Interval) -> [Interval] {
+    package func unobservedSinceFirstStep(in window: TimeRange) -> [TimeRange] {
         guard let first = steps.first?.at else { return [] }
-        return unobserved(in: Interval(from: max(first, window.start), to: window.end))
+        return unobserved(in: TimeRange(from: max(first, window.start), to: window.end))
     }
 
     /// For each outage, returns how long it may have lasted before it was noticed. This is the unobserved time just
     /// before the outage was first seen. Includes only outages that begin in `window`, and only if the object was seen
     /// up before.
-    package func detectionDelays(in window: Interval) -> [Duration] {
+    package func detectionDelays(in window: TimeRange) -> [Duration] {
         var delays: [Duration] = []
         var lastUp: Instant?
         var wasDown = false

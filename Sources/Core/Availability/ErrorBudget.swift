@@ -1,5 +1,5 @@
 /// An availability objective (SLO).
-package struct AvailabilityObjective: Hashable, Sendable {
+package struct AvailabilitySLO: Hashable, Sendable {
     /// The target share of uptime, below 1.
     package var availability: Double
     /// The rolling period that the objective applies to.
@@ -25,7 +25,7 @@ package struct ErrorBudget: Hashable, Sendable {
     /// - Parameters:
     ///   - tally: the downtime of the objects in the SLO's period.
     ///   - time: the sum of the times in which each object of the SLO may have existed.
-    package init(_ objective: AvailabilityObjective, _ tally: AvailabilityTotals, over time: Duration) {
+    package init(_ objective: AvailabilitySLO, _ tally: AvailabilityTotals, over time: Duration) {
         let counted = objective.countsPlanned ? time : time - tally.plannedDown
         allowed = counted * (1 - objective.availability)
         spent = objective.countsPlanned ? tally.down : tally.unplannedDown

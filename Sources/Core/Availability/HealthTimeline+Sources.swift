@@ -11,8 +11,8 @@ extension HealthTimeline {
         let entries = sources.enumerated().flatMap { source, timeline in
             timeline.steps.enumerated().map { (at: $0.element.at, source: source, order: $0.offset, step: $0.element) }
         }.sorted { ($0.at, $0.source, $0.order) < ($1.at, $1.source, $1.order) }
-        var latest = [Step?](repeating: nil, count: sources.count)
-        var merged: [Step] = []
+        var latest = [DataPoint?](repeating: nil, count: sources.count)
+        var merged: [DataPoint] = []
         for (index, entry) in entries.enumerated() {
             latest[entry.source] = entry.step
             if index + 1 < entries.count, entries[index + 1].at == entry.at { continue }
@@ -27,7 +27,7 @@ extension HealthTimeline {
     package static func counted(by sources: [HealthTimeline]) -> HealthTimeline {
         let merged = merged(sources)
         guard sources.count > 1, let first = merged.steps.first, let last = merged.steps.last else { return merged }
-        let known = Interval(from: first.at, to: last.at + .milliseconds(1))
+        let known = TimeRange(from: first.at, to: last.at + .milliseconds(1))
         return merged.withoutFalseRecoveries(in: sources.flatMap { $0.observed(in: known) }.overlaps)
     }
 
@@ -36,9 +36,9 @@ extension HealthTimeline {
     ///
     /// The pods of a workload often end one after another. A process that lags behind still reports healthy pods after
     /// another process has seen the last pod end. In the merged timeline, that late report looks like a recovery.
-    package func withoutFalseRecoveries(in times: [Interval]) -> HealthTimeline {
+    package func withoutFalseRecoveries(in times: [TimeRange]) -> HealthTimeline {
         if times.isEmpty { return self }
-        var kept: [Step] = []
+        var kept: [DataPoint] = []
         for (index, step) in steps.enumerated() {
             if !step.isDown, kept.last?.isDown == true, let end = downSoon(after: index),
                 times.contains(where: { $0.start <= step.at && end < $0.end })
@@ -58,12 +58,12 @@ extension HealthTimeline {
         return soon.first(where: \.isDown)?.at
     }
 
-    private static func newest(of entries: [Step?], at instant: Instant) -> Step {
+    private static func newest(of entries: [DataPoint?], at instant: Instant) -> DataPoint {
         let seen = entries.compactMap(\.self).filter(\.observed)
         guard let newest = seen.max(by: { ($0.at, -$0.healthy) < ($1.at, -$1.healthy) }) else {
-            return Step(at: instant, healthy: 0, wanted: 0, observed: false)
+            return DataPoint(at: instant, healthy: 0, wanted: 0, observed: false)
         }
-        return Step(at: instant, healthy: newest.healthy, wanted: newest.wanted)
+        return DataPoint(at: instant, healthy: newest.healthy, wanted: newest.wanted)
     }
 
     /// Returns the timeline with all time outside `spans` marked as unobserved. Each span is a period of uninterrupted
@@ -71,10 +71,10 @@ extension HealthTimeline {
     ///
     /// If a value is unchanged in that snapshot, no new entry is recorded. So the last value from before the span is
     /// valid again at the span's start.
-    package func restricted(to spans: [Interval]) -> HealthTimeline {
-        var kept: [Step] = []
+    package func restricted(to spans: [TimeRange]) -> HealthTimeline {
+        var kept: [DataPoint] = []
         var next = 0
-        var current: Step?
+        var current: DataPoint?
         for span in spans.union {
             while next < steps.count, steps[next].at <= span.start {
                 current = steps[next]
@@ -89,7 +89,7 @@ extension HealthTimeline {
                 current = steps[next]
                 next += 1
             }
-            if current != nil { kept.append(Step(at: span.end, healthy: 0, wanted: 0, observed: false)) }
+            if current != nil { kept.append(DataPoint(at: span.end, healthy: 0, wanted: 0, observed: false)) }
         }
         return HealthTimeline(kept)
     }
@@ -102,13 +102,13 @@ extension HealthTimeline {
         return HealthTimeline(
             steps.enumerated().map { index, step in
                 guard step.observed, step.wanted == 0, index > first, index < lastWanted else { return step }
-                return Step(at: step.at, healthy: 0, wanted: 1)
+                return DataPoint(at: step.at, healthy: 0, wanted: 1)
             }
         )
     }
 }
 
-extension HealthTimeline.Step {
+extension HealthTimeline.DataPoint {
     func hasSameValues(as other: Self) -> Bool {
         guard observed, other.observed else { return observed == other.observed }
         return healthy == other.healthy && wanted == other.wanted

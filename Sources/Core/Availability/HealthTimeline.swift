@@ -4,7 +4,7 @@ package import ClusterModel
 ///
 /// Each entry (a `Step`) is valid until the next entry. Nothing is known about the time before the first entry.
 package struct HealthTimeline: Hashable, Sendable {
-    package struct Step: Hashable, Sendable {
+    package struct DataPoint: Hashable, Sendable {
         package var at: Instant
         package var healthy: Int
         /// The desired number of pods; 0 if none is wanted.
@@ -27,37 +27,37 @@ package struct HealthTimeline: Hashable, Sendable {
 
     /// The entries of the timeline, sorted by time. If two entries have the same time, the later one in the array is
     /// used.
-    package let steps: [Step]
+    package let steps: [DataPoint]
 
-    package init(_ steps: [Step]) {
+    package init(_ steps: [DataPoint]) {
         let ordered = steps.enumerated().sorted { ($0.element.at, $0.offset) < ($1.element.at, $1.offset) }
         self.steps = ordered.map(\.element)
     }
 
     /// Returns the periods in which no pod was healthy although some were wanted.
-    package func down(in window: Interval) -> [Interval] { intervals(in: window) { $0.isDown } }
+    package func down(in window: TimeRange) -> [TimeRange] { intervals(in: window) { $0.isDown } }
 
     /// Returns the periods with fewer healthy pods than wanted. For a PDB, these are its violations.
-    package func belowWanted(in window: Interval) -> [Interval] { intervals(in: window) { $0.isBelow } }
+    package func belowWanted(in window: TimeRange) -> [TimeRange] { intervals(in: window) { $0.isBelow } }
 
     /// Returns the periods that were observed.
-    package func observed(in window: Interval) -> [Interval] { intervals(in: window) { $0.observed } }
+    package func observed(in window: TimeRange) -> [TimeRange] { intervals(in: window) { $0.observed } }
 
     /// Returns the periods that were not observed, including the time before the timeline's first entry. These periods
     /// count as neither uptime nor downtime.
-    package func unobserved(in window: Interval) -> [Interval] {
-        var gaps: [Interval] = []
+    package func unobserved(in window: TimeRange) -> [TimeRange] {
+        var gaps: [TimeRange] = []
         var end = window.start
         for seen in observed(in: window) {
-            gaps.append(Interval(from: end, to: seen.start))
+            gaps.append(TimeRange(from: end, to: seen.start))
             end = seen.end
         }
-        gaps.append(Interval(from: end, to: window.end))
+        gaps.append(TimeRange(from: end, to: window.end))
         return gaps.filter { !$0.isEmpty }
     }
 
     /// Returns the share of the observed time that was not downtime. Nil if nothing was observed.
-    package func availability(in window: Interval) -> Double? {
+    package func availability(in window: TimeRange) -> Double? {
         let observed = observed(in: window).duration
         guard observed > .zero else { return nil }
         return (observed - down(in: window).duration) / observed
@@ -65,17 +65,17 @@ package struct HealthTimeline: Hashable, Sendable {
 
     /// False if the object was observed in `window`, and had zero desired pods all that time. That is the case for a
     /// workload that was deleted or scaled to zero.
-    package func isWanted(in window: Interval) -> Bool {
+    package func isWanted(in window: TimeRange) -> Bool {
         let seen = spans(in: window).filter(\.step.observed)
         return seen.isEmpty || seen.contains { $0.step.wanted > 0 }
     }
 
-    private func intervals(in window: Interval, where holds: (Step) -> Bool) -> [Interval] {
+    private func intervals(in window: TimeRange, where holds: (DataPoint) -> Bool) -> [TimeRange] {
         spans(in: window).compactMap { holds($0.step) ? $0.interval : nil }.union
     }
 
     /// Returns the step that is valid at `instant`. Nil before the first step.
-    package func step(at instant: Instant) -> Step? {
+    package func step(at instant: Instant) -> DataPoint? {
         let next = indexOfStep(after: instant)
         return next > 0 ? steps[next - 1] : nil
     }
@@ -92,10 +92,10 @@ package struct HealthTimeline: Hashable, Sendable {
     }
 
     /// Returns each step with the part of the window in which it is valid. Omits steps outside the window.
-    func spans(in window: Interval) -> [(step: Step, interval: Interval)] {
+    func spans(in window: TimeRange) -> [(step: DataPoint, interval: TimeRange)] {
         steps.indices.compactMap { index in
             let end = index + 1 < steps.count ? steps[index + 1].at : window.end
-            let whole = Interval(from: steps[index].at, to: max(end, steps[index].at))
+            let whole = TimeRange(from: steps[index].at, to: max(end, steps[index].at))
             return whole.intersection(window).map { (steps[index], $0) }
         }
     }

@@ -32,16 +32,16 @@ extension HealthTimeline {
     ///
     /// Timeline entries outside `window` are used to find out whether an outage has ended, and how long it lasted in
     /// total.
-    package func outages(in window: Interval) -> [Outage] {
+    package func outages(in window: TimeRange) -> [Outage] {
         unclippedOutages(until: window.end).compactMap { $0.clipped(to: window) }
     }
 
-    private func unclippedOutages(until end: Instant) -> [FullLengthOutage] {
+    private func unclippedOutages(until end: Instant) -> [UnclippedOutage] {
         guard let first = steps.first, let last = steps.last else { return [] }
         // Extend the range one millisecond beyond the last timeline entry. Otherwise that entry would be left out,
         // although it may end an outage.
-        let known = Interval(from: first.at, to: max(end, last.at + .milliseconds(1)))
-        var episodes: [FullLengthOutage] = []
+        let known = TimeRange(from: first.at, to: max(end, last.at + .milliseconds(1)))
+        var episodes: [UnclippedOutage] = []
         for (step, interval) in spans(in: known) where step.observed {
             let continues = episodes.last.map { !$0.isOver } ?? false
             if !step.isDown {
@@ -49,7 +49,7 @@ extension HealthTimeline {
             } else if continues {
                 episodes[episodes.count - 1].down.append(interval)
             } else {
-                episodes.append(FullLengthOutage(down: [interval]))
+                episodes.append(UnclippedOutage(down: [interval]))
             }
         }
         return episodes
@@ -57,13 +57,13 @@ extension HealthTimeline {
 }
 
 /// An outage from its start to its end, not clipped to the period of a report.
-private struct FullLengthOutage {
+private struct UnclippedOutage {
     /// The periods in which the object was seen down, the earliest first.
-    var down: [Interval]
+    var down: [TimeRange]
     var isOver = false
 
     /// Clips the outage to the window. Nil if the object was not seen down in the window.
-    func clipped(to window: Interval) -> Outage? {
+    func clipped(to window: TimeRange) -> Outage? {
         let parts = down.compactMap { $0.intersection(window) }
         guard let first = parts.first, let last = parts.last, let end = down.last?.end else { return nil }
         var outage = Outage(start: first.start, end: last.end, down: parts.duration, isOver: isOver)

@@ -10,8 +10,8 @@ package protocol ProbeLog: Sendable {
     /// that was stored before is replaced by its new version. `session` is the ID from `beginProbe`.
     func extendProbe(
         _ session: Int64,
-        with spans: [ProbeUpOrDownPeriod],
-        looks: ProbeResultCounts,
+        with spans: [ProbeStatusPeriod],
+        resultCounts: ProbeResultCounts,
         until instant: Instant
     ) async throws
 }

@@ -3,7 +3,7 @@ package import ClusterModel
 /// The recorded health of workloads, PDBs and nodes in a period.
 package struct RecordedClusterHealth: Hashable, Sendable {
     /// The periods in which the cluster was observed.
-    package var spans: [Interval] = []
+    package var spans: [TimeRange] = []
     package var workloads: [WorkloadID: HealthTimeline] = [:]
     package var budgets: [BudgetID: HealthTimeline] = [:]
     /// The Ready condition of each node over time. Each node counts as one desired pod, which is healthy while the node

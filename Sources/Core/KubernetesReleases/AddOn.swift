@@ -34,7 +34,7 @@ package struct AddOn: Hashable, Sendable, Decodable {
         case unknown
     }
 
-    private struct Row {
+    private struct VersionCompatibility {
         var name: String
         var release: Version
         var newestMinor: Int
@@ -42,11 +42,11 @@ package struct AddOn: Hashable, Sendable, Decodable {
 
     /// The entries of `releases` with parsed version numbers. Releases are compared as numbers, not as text, because
     /// some projects write leading zeros, as in `25.02`.
-    private var rows: [Row] {
+    private var rows: [VersionCompatibility] {
         releases.compactMap { name, minors in
             guard let release = Version(name), let newest = minors.split(separator: "-").last.flatMap({ Version($0) })
             else { return nil }
-            return Row(name: name, release: release, newestMinor: newest.minor)
+            return VersionCompatibility(name: name, release: release, newestMinor: newest.minor)
         }
     }
 

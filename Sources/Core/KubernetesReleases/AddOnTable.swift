@@ -23,7 +23,7 @@ package struct AddOnTable: Sendable {
     /// The image name patterns, grouped by their last word. In each group, the longest pattern comes first.
     private let patterns: [Substring: [ImagePattern]]
 
-    package static let standard = AddOnTable(ReleaseTable.read([AddOn].self, from: PackageResources.add_ons_json))
+    package static let standard = AddOnTable(ReleaseChangeTable.read([AddOn].self, from: PackageResources.add_ons_json))
 
     init(_ addOns: [AddOn]) {
         self.addOns = addOns

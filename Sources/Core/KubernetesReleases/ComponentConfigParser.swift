@@ -99,7 +99,7 @@ extension ComponentArgument {
     /// may be a secret. Nil if no Kubernetes release affects the argument.
     package var trimmed: ComponentArgument? {
         if [Self.cgroupVersion, Self.failCgroupV1, Self.emulatedVersion].contains(name) { return self }
-        let facts = ReleaseTable.kubernetes.changes(affecting: self)
+        let facts = ReleaseChangeTable.kubernetes.changes(affecting: self)
         if facts.isEmpty { return nil }
         var argument = self
         if let folder = facts.lazy.compactMap({ $0.when?.under }).first {

@@ -72,7 +72,7 @@ package struct ReleaseChange: Hashable, Sendable, Decodable {
         package var under: String?
         /// Exceptions to `under`: the change does not apply if the argument's value is a path below one of these
         /// folders.
-        package var beside: [String]?
+        package var exceptUnder: [String]?
         /// The change applies only to nodes with this container runtime.
         package var runtime: String?
         /// The change applies only to versions older than this one. The checked version is that of the node's container
@@ -102,16 +102,23 @@ package struct ReleaseChange: Hashable, Sendable, Decodable {
         /// installs.
         package var addOn: String?
         /// The change applies only if some pods use this deprecated feature.
-        package var pods: DeprecatedPodUsage?
+        package var pods: DeprecatedPodFeature?
         /// For a volume type: only nodes without the replacement CSI driver are affected.
         package var driver: Bool?
         /// The change applies to every upgrade.
         package var always: Bool?
+
+        private enum CodingKeys: String, CodingKey {
+            case argument, components, values, except, without, under
+            case exceptUnder = "beside"
+            case runtime, before, devices, kernel, cgroups, member, fixedIn, servers, from, lands, objects, addOn, pods,
+                driver, always
+        }
     }
 }
 
 /// Pod features that some release no longer supports. The raw values are used in `kubernetes.json`.
-package enum DeprecatedPodUsage: String, Hashable, Sendable, Decodable, CaseIterable {
+package enum DeprecatedPodFeature: String, Hashable, Sendable, Decodable, CaseIterable {
     case selectsMaster = "select node-role.kubernetes.io/master"
     case toleratesOnlyMaster = "tolerate only node-role.kubernetes.io/master"
     case hasSeccompAnnotations = "have seccomp annotations"

@@ -17,7 +17,7 @@ package struct MaintenancePolicy: Hashable, Sendable {
     package var defaultBudget: CountOrPercent?
     /// A small first wave of workers that is watched before the others follow.
     package var canary: CanaryPolicy?
-    package var jobs: JobPolicy
+    package var jobs: JobDrainPolicy
     /// If true, nodes of later waves get a taint that makes the scheduler prefer other nodes. Evicted pods then tend to
     /// land on nodes where they can stay.
     package var steering: Bool
@@ -33,7 +33,7 @@ package struct MaintenancePolicy: Hashable, Sendable {
         oneZoneAtATime: Bool = false,
         defaultBudget: CountOrPercent? = .count(1),
         canary: CanaryPolicy? = nil,
-        jobs: JobPolicy = .evict,
+        jobs: JobDrainPolicy = .evict,
         steering: Bool = true,
         rebalance: Bool = false,
         waivers: [Waiver] = []
@@ -99,7 +99,7 @@ package struct CanaryPolicy: Hashable, Sendable {
 }
 
 /// How a drain treats Job pods and other batch pods; see `Pod.isBatch`.
-package enum JobPolicy: Hashable, Sendable {
+package enum JobDrainPolicy: Hashable, Sendable {
     /// Batch pods are evicted like other pods, and restart their work.
     case evict
     /// The drain waits this long for batch pods, then evicts them.

@@ -5,7 +5,7 @@ package struct Plan: Hashable, Sendable {
     package var request: PlanRequest
     package var policy: MaintenancePolicy
     /// The complete playbook for each node, so that a run executes exactly what was planned.
-    package var playbook: AttachedPlaybook?
+    package var playbook: EmbeddedPlaybook?
     /// When the cluster was read.
     package var createdAt: Instant
     /// The time when the plan's snapshot was anonymized. Nil if it has the real names.
@@ -14,20 +14,20 @@ package struct Plan: Hashable, Sendable {
     package var nodeUIDs: [String: String]
     package var waves: [Wave]
     package var findings: [Finding]
-    package var bounds: PlanCostLowerBounds
+    package var bounds: MinimumPlanCost
     /// The estimated duration of a run. Nil if it was not computed.
     package var estimate: TimeEstimate?
 
     package init(
         request: PlanRequest,
         policy: MaintenancePolicy,
-        playbook: AttachedPlaybook? = nil,
+        playbook: EmbeddedPlaybook? = nil,
         createdAt: Instant,
         anonymizedAt: Instant? = nil,
         nodeUIDs: [String: String] = [:],
         waves: [Wave],
         findings: [Finding],
-        bounds: PlanCostLowerBounds,
+        bounds: MinimumPlanCost,
         estimate: TimeEstimate? = nil
     ) {
         self.request = request
@@ -78,9 +78,9 @@ package struct Wave: Hashable, Sendable {
     package var rounds: Int
     package var nodes: [String]
     /// Every pod that the wave evicts, with a target node. The targets prove that the pods fit.
-    package var moves: [PlannedMove]
+    package var moves: [PlannedPodMove]
     /// The evictions of this wave, counted for each PDB and for each default limit of a workload without a PDB.
-    package var budgets: [WaveDisruptionBudgetUsage]
+    package var budgets: [DisruptionBudgetUsage]
     /// The version to which this wave upgrades its nodes. Nil if the plan is not an upgrade.
     package var version: Version?
     /// True for a canary wave: a small first wave that is observed for some time before the next wave starts.
@@ -95,8 +95,8 @@ package struct Wave: Hashable, Sendable {
         number: Int,
         rounds: Int,
         nodes: [String],
-        moves: [PlannedMove],
-        budgets: [WaveDisruptionBudgetUsage] = [],
+        moves: [PlannedPodMove],
+        budgets: [DisruptionBudgetUsage] = [],
         version: Version? = nil,
         isCanary: Bool = false,
         reason: String = ""
@@ -113,7 +113,7 @@ package struct Wave: Hashable, Sendable {
 }
 
 /// A pod that is evicted and a node where it fits.
-package struct PlannedMove: Hashable, Sendable {
+package struct PlannedPodMove: Hashable, Sendable {
     package var pod: PodID
     package var from: String
     /// The target node. Equals `from` if the pod fits nowhere else, and stays Pending until its own node is back.
@@ -127,7 +127,7 @@ package struct PlannedMove: Hashable, Sendable {
 }
 
 /// The evictions of one wave under one PDB, or under the limit that Evenkeel applies to a workload without a PDB.
-package struct WaveDisruptionBudgetUsage: Hashable, Sendable {
+package struct DisruptionBudgetUsage: Hashable, Sendable {
     /// The PDB's `NAMESPACE/NAME`. If there is no PDB, the display name of the workloads that share Evenkeel's default
     /// limit.
     package var budget: String
@@ -146,7 +146,7 @@ package struct WaveDisruptionBudgetUsage: Hashable, Sendable {
 }
 
 /// The minimum numbers of waves, eviction rounds and evictions that any plan for the same request needs.
-package struct PlanCostLowerBounds: Hashable, Sendable, Codable {
+package struct MinimumPlanCost: Hashable, Sendable, Codable {
     package var waves: Int
     package var rounds: Int
     package var evictions: Int
@@ -166,7 +166,7 @@ package struct PlanTotals: Hashable, Sendable, Codable {
 }
 
 /// The text of the playbook that a plan was made for.
-package struct AttachedPlaybook: Hashable, Sendable, Codable {
+package struct EmbeddedPlaybook: Hashable, Sendable, Codable {
     /// The path of the playbook file.
     package var file: String
     /// The working directory at planning time, against which a relative `file` is resolved.

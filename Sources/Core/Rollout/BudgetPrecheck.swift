@@ -6,7 +6,7 @@ import ClusterModel
 /// A node that passes this check may still fail the full validation. This check does not consider waivers (findings
 /// that the user has accepted). With waivers, only the full validation can decide.
 struct BudgetPrecheck {
-    fileprivate enum PrecheckDisruptionLimitKey: Hashable {
+    fileprivate enum LimitKey: Hashable {
         case budget(BudgetID)
         case workload(WorkloadID)
         /// If this pod were evicted, its StatefulSet would not recreate it yet. The StatefulSet first waits for a pod
@@ -17,7 +17,7 @@ struct BudgetPrecheck {
     /// The disruption limit, such as a PDB, that blocks the drain of a node. Also has the minimum number of the node's
     /// pods that count against this limit.
     struct BlockingDisruptionLimit: Sendable {
-        fileprivate var account: PrecheckDisruptionLimitKey
+        fileprivate var account: LimitKey
         fileprivate var pods: Int
     }
 
@@ -27,8 +27,8 @@ struct BudgetPrecheck {
     private let healthyBefore: [WorkloadID: Int]
     /// For each disruption limit, such as a PDB: how many of its pods still have to leave the nodes that are being
     /// drained.
-    private var pendingEvictions: [PrecheckDisruptionLimitKey: Int] = [:]
-    private var disruptionsAllowed: [PrecheckDisruptionLimitKey: Int]
+    private var pendingEvictions: [LimitKey: Int] = [:]
+    private var disruptionsAllowed: [LimitKey: Int]
 
     /// - Parameter draining: the nodes that still have pods to evict.
     init(_ cluster: LiveCluster, defaultBudget: CountOrPercent?, healthyBefore: [WorkloadID: Int], draining: [String]) {
@@ -45,7 +45,7 @@ struct BudgetPrecheck {
 
     /// Returns the disruption limit, such as a PDB, that blocks the drain of the node. Nil if nothing blocks the drain.
     mutating func blockingLimit(on node: String) -> BlockingDisruptionLimit? {
-        var needed: [PrecheckDisruptionLimitKey: Int] = [:]
+        var needed: [LimitKey: Int] = [:]
         for pod in cluster.pods(on: node) {
             if pod.isEvictable, cluster.isBlockedByEarlierOrdinal(pod) {
                 return BlockingDisruptionLimit(account: .order(pod.id), pods: 1)
@@ -73,7 +73,7 @@ struct BudgetPrecheck {
     /// Returns the disruption limits that an eviction of the pod counts against: its PDBs, or Evenkeel's own limit for
     /// workloads without a PDB. Ignores PDBs that a Kubernetes operator manages, because the operator may relax them
     /// when the drain starts.
-    private func limitKeys(of pod: Pod) -> [PrecheckDisruptionLimitKey] {
+    private func limitKeys(of pod: Pod) -> [LimitKey] {
         guard pod.isEvictable, pod.isHealthy, pod.phase == .running, !pod.startsFirst, pod.owner?.kind != "Job" else {
             return []
         }
@@ -83,7 +83,7 @@ struct BudgetPrecheck {
         return [.workload(cluster.snapshot.defaultBudgetOwner(of: id))]
     }
 
-    private func defaultDisruptionsAllowed(of account: PrecheckDisruptionLimitKey) -> Int {
+    private func defaultDisruptionsAllowed(of account: LimitKey) -> Int {
         guard case .workload(let id) = account, let defaultBudget else { return .max }
         return cluster.allowed(
             cluster.defaultBudgetReplicas(of: id),

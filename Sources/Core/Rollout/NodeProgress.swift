@@ -27,7 +27,7 @@ package struct NodeProgress: Hashable, Sendable {
     /// The last reboot of the node that a playbook step caused. Nil if there was none.
     var boot: RebootRecord?
     /// Data about the end of the last playbook step or undo script on the node. Nil if none has run.
-    var lastStep: StepEnd?
+    var lastStep: StepEndTime?
     package internal(set) var podStartCheck = PodStartCheck.notNeeded
     /// The node has failed the checks after its maintenance, and has not passed them since.
     var hasFailedVerification = false
@@ -56,7 +56,7 @@ package struct NodeProgress: Hashable, Sendable {
     /// The reason why the node stays cordoned after an abort, or why the run skipped it.
     package var remark: String?
     /// Why the run skipped the node; nil if it did not.
-    var skipCode: SkipCode?
+    var skipCode: SkipReasonCode?
 
     /// The data about a reboot of the node. The run uses it to find out whether the kubelet has reported since the
     /// reboot.
@@ -72,7 +72,7 @@ package struct NodeProgress: Hashable, Sendable {
         var orderedAt: Instant?
     }
 
-    struct StepEnd: Hashable, Sendable {
+    struct StepEndTime: Hashable, Sendable {
         var at: Instant
         /// The kubelet's last heartbeat time in the Node object, read when the step ended. Nil if the watch of the
         /// cluster was interrupted then.
@@ -133,7 +133,7 @@ package struct NodeProgress: Hashable, Sendable {
     /// Applies an event that affects only this node.
     mutating func apply(_ event: RunEvent, at instant: Instant) {
         switch event {
-        case .measured(_, let fitness): self.readiness = fitness
+        case .readinessRecorded(_, let fitness): self.readiness = fitness
         case .evictionAdmitted(_, let pod, let uid), .deletionAdmitted(_, let pod, let uid, _):
             leaving[uid] = pod
             leavingSince[uid] = instant
@@ -156,10 +156,10 @@ package struct NodeProgress: Hashable, Sendable {
         case .verified:
             hasFailedVerification = false
             enter(.returning, at: instant)
-        case .foundOpen: externalUncordons += 1
+        case .foundUncordoned: externalUncordons += 1
         case .recovered: if phase == .returned { enter(.recovered, at: instant) }
-        case .inherited: isMetadataCopied = true
-        case .declaredOff: isPoweredOff = true
+        case .metadataCopied: isMetadataCopied = true
+        case .declaredPoweredOff: isPoweredOff = true
         case .retired, .deleted: enter(.returned, at: instant)
         default: break
         }

@@ -3,12 +3,12 @@ package import ClusterModel
 /// An action that the state machine asks the executor to perform. Every effect is idempotent.
 package enum RunEffect: Hashable, Sendable, Codable {
     /// Check on the live cluster that the wave is safe to start.
-    case prove(wave: Int)
+    case validateWave(wave: Int)
     /// Check whether any of these nodes may be drained ahead of its planned wave, while other nodes are still in
     /// maintenance.
-    case proveEarlyStart(nodes: [String], wave: Int)
+    case validateEarlyStart(nodes: [String], wave: Int)
     /// Check whether a gate (a condition, set by the user, that the run waits for) is met.
-    case checkGate(gate: String, place: GatePointInRun)
+    case checkGate(gate: String, point: HealthGateTrigger)
     /// Run the playbook's preparation steps on the node, before it is cordoned.
     case prepare(node: String)
     case cordon(node: String)
@@ -17,15 +17,15 @@ package enum RunEffect: Hashable, Sendable, Codable {
     case delete(node: String, pod: PodID, uid: String, waiver: String)
     /// Run the playbook step on the node. If an earlier attempt of this step had started a reboot, `rebootedFrom` is
     /// the boot ID from before that reboot.
-    case perform(node: String, step: Int, rebootedFrom: String?)
+    case runStep(node: String, step: Int, rebootedFrom: String?)
     /// Undo the changes that the step made on the node.
-    case undo(node: String, step: Int)
+    case undoStep(node: String, step: Int)
     /// Check that the cordoned node can start pods: create a small test pod on the node, wait until it starts, and
     /// delete it.
-    case probe(node: String)
+    case runProbePod(node: String)
     case uncordon(node: String)
     /// Copy the labels, taints and annotations that users set on the node to its replacement node.
-    case inherit(node: String, heir: String)
+    case copyNodeMetadata(node: String, replacementNode: String)
     /// Remove the pods from a node whose machine is powered off.
     case evacuate(node: String)
     /// Delete the Node object of a node that is removed permanently.
@@ -33,7 +33,7 @@ package enum RunEffect: Hashable, Sendable, Codable {
     /// Update which nodes have Evenkeel's `PreferNoSchedule` taint, which makes the scheduler prefer other nodes. Add
     /// the taint to the nodes in `mark`, and remove it from those in `unmark`. Afterwards exactly `nodes` have the
     /// taint.
-    case steer(nodes: [String], mark: [String], unmark: [String])
+    case steer(nodes: [String], taint: [String], untaint: [String])
     /// Choose the next pod to move to an emptier node, and measure how full the nodes are.
     case rebalance(mayMove: Bool)
     /// Write the event to the journal, and pass it back to the state machine.
@@ -42,6 +42,24 @@ package enum RunEffect: Hashable, Sendable, Codable {
     case wake(at: Instant)
     /// End the run.
     case conclude(RunConclusion)
+
+    private enum CodingKeys: String, CodingKey {
+        case validateWave = "prove", validateEarlyStart = "invite", checkGate = "knock", prepare, cordon, evict, delete,
+            runStep = "perform", undoStep = "undo", runProbePod = "probe", uncordon, copyNodeMetadata = "inherit",
+            evacuate, deleteNode, steer, rebalance, record, wake, conclude
+    }
+
+    private enum CheckGateCodingKeys: String, CodingKey {
+        case gate, point = "place"
+    }
+
+    private enum CopyNodeMetadataCodingKeys: String, CodingKey {
+        case node, replacementNode = "heir"
+    }
+
+    private enum SteerCodingKeys: String, CodingKey {
+        case nodes, taint = "mark", untaint = "unmark"
+    }
 }
 
 extension RunEffect {
@@ -49,11 +67,11 @@ extension RunEffect {
     package var node: String? {
         switch self {
         case .prepare(let node), .cordon(let node), .evict(let node, _, _), .delete(let node, _, _, _),
-            .perform(let node, _, _),
-            .undo(let node, _), .uncordon(let node), .inherit(let node, _), .evacuate(let node),
-            .deleteNode(let node), .probe(let node):
+            .runStep(let node, _, _),
+            .undoStep(let node, _), .uncordon(let node), .copyNodeMetadata(let node, _), .evacuate(let node),
+            .deleteNode(let node), .runProbePod(let node):
             node
-        case .prove, .proveEarlyStart, .checkGate, .steer, .rebalance, .record, .wake, .conclude: nil
+        case .validateWave, .validateEarlyStart, .checkGate, .steer, .rebalance, .record, .wake, .conclude: nil
         }
     }
 
@@ -64,11 +82,13 @@ extension RunEffect {
     /// True if the event is the outcome of this effect.
     func isCompleted(by event: RunEvent) -> Bool {
         switch (self, event) {
-        case (.prove(let wave), .waveAdmitted(let admitted, _)): wave == admitted
-        case (.prove, .replanned), (.prove, .drifted): true
-        case (.proveEarlyStart, .joined), (.rebalance, .relocating), (.rebalance, .rebalanced): true
-        case (.checkGate(let gate, let place), .gateOpened(let other, let there)): gate == other && place == there
-        case (.checkGate(let gate, let place), .gateClosed(let other, let there, _)): gate == other && place == there
+        case (.validateWave(let wave), .waveAdmitted(let admitted, _)): wave == admitted
+        case (.validateWave, .replanned), (.validateWave, .drifted): true
+        case (.validateEarlyStart, .startedEarly), (.rebalance, .relocating), (.rebalance, .rebalanced): true
+        case (.checkGate(let gate, let point), .gatePassed(let other, let otherPoint)):
+            gate == other && point == otherPoint
+        case (.checkGate(let gate, let point), .gateFailed(let other, let otherPoint, _)):
+            gate == other && point == otherPoint
         case (.cordon(let node), .cordoned(let other)), (.prepare(let node), .prepared(let other, _)): node == other
         case (.evict(_, _, let uid), .evictionAdmitted(_, _, let other)): uid == other
         case (.evict(_, _, let uid), .evictionRefused(_, _, let other, _, _)): uid == other
@@ -78,21 +98,25 @@ extension RunEffect {
         case (.delete(_, _, let uid, _), .podGone(_, _, let other)): uid == other
         // A new cordon also ends the request to run a step. The node was found uncordoned, so the run drains it again
         // before the step runs.
-        case (.perform(let node, _, _), .cordoned(let other)): node == other
-        case (.perform(let node, let step, _), .stepFinished(let other, let number, _)): node == other && step == number
-        case (.uncordon(let node), .uncordoned(let other)), (.inherit(let node, _), .inherited(let other, _, _)),
+        case (.runStep(let node, _, _), .cordoned(let other)): node == other
+        case (.runStep(let node, let step, _), .stepFinished(let other, let number, _)): node == other && step == number
+        case (.uncordon(let node), .uncordoned(let other)),
+            (.copyNodeMetadata(let node, _), .metadataCopied(let other, _, _)),
             (.evacuate(let node), .evacuated(let other)), (.deleteNode(let node), .deleted(let other)):
             node == other
-        case (.undo(let node, let step), .undone(let other, let number, _)): node == other && step == number
-        case (.probe(let node), .podStarted(let other, _)), (.probe(let node), .probeUnavailable(let other, _)),
-            (.probe(let node), .left(let other, _)):
+        case (.undoStep(let node, let step), .undone(let other, let number, _)): node == other && step == number
+        case (.runProbePod(let node), .podStarted(let other, _)),
+            (.runProbePod(let node), .probeUnavailable(let other, _)),
+            (.runProbePod(let node), .leftCordoned(let other, _)):
             node == other
         case (.steer(let nodes, _, _), .steered(let others, _)): nodes == others
-        case (.perform(let node, _, _), .nodeFailed(let other, _, _)), (.undo(let node, _), .left(let other, _)),
-            (.uncordon(let node), .left(let other, _)), (.perform(let node, _, _), .skipped(let other, _, _)),
+        case (.runStep(let node, _, _), .nodeFailed(let other, _, _)),
+            (.undoStep(let node, _), .leftCordoned(let other, _)),
+            (.uncordon(let node), .leftCordoned(let other, _)), (.runStep(let node, _, _), .skipped(let other, _, _)),
             (.cordon(let node), .skipped(let other, _, _)), (.prepare(let node), .skipped(let other, _, _)),
             (.prepare(let node), .nodeFailed(let other, _, _)),
-            (.cordon(let node), .nodeFailed(let other, _, _)), (.inherit(let node, _), .nodeFailed(let other, _, _)),
+            (.cordon(let node), .nodeFailed(let other, _, _)),
+            (.copyNodeMetadata(let node, _), .nodeFailed(let other, _, _)),
             (.deleteNode(let node), .nodeFailed(let other, _, _)),
             (.evacuate(let node), .nodeFailed(let other, _, _)),
             (.uncordon(let node), .nodeFailed(let other, _, _)), (.evict(let node, _, _), .nodeFailed(let other, _, _)),

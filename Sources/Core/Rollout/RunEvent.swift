@@ -12,12 +12,12 @@ package enum RunEvent: Hashable, Sendable, Codable {
     /// A node of a later wave starts before its wave. The live cluster shows that it can be drained safely while the
     /// current nodes are in maintenance. `healthy` has the number of healthy pods of the node's workloads at that
     /// moment.
-    case joined(node: String, healthy: [WorkloadHealth])
+    case startedEarly(node: String, healthy: [WorkloadHealth])
     /// The playbook's preparation steps are done on the node.
-    case prepared(node: String, steps: [StepReport])
+    case prepared(node: String, steps: [PlaybookStepResult])
     /// Records the node's ready components, such as DaemonSet pods and devices, before its maintenance. The same
     /// components must be ready again after the maintenance.
-    case measured(node: String, fitness: NodeReadiness)
+    case readinessRecorded(node: String, readiness: NodeReadiness)
     /// The run has cordoned the node.
     case cordoned(node: String)
     /// The API server has accepted the eviction of the pod.
@@ -33,7 +33,7 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case drained(node: String)
     /// A step is about to reboot the node. `bootID` is the boot ID from before the reboot.
     case rebooting(node: String, step: Int, bootID: String)
-    case stepFinished(node: String, step: Int, report: StepReport)
+    case stepFinished(node: String, step: Int, report: PlaybookStepResult)
     /// A pod has started on the node and got its network, after the node's last playbook step. `pod` is nil if that pod
     /// is the probe pod, a test pod that Evenkeel creates.
     case podStarted(node: String, pod: PodID?)
@@ -50,21 +50,21 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case uncordoned(node: String)
     /// The run found the node already uncordoned, and does not know since when. Either a user uncordoned the node, or
     /// an earlier Evenkeel process did so and crashed before recording it.
-    case foundOpen(node: String)
+    case foundUncordoned(node: String)
     /// The workloads that had pods on the node are as healthy as before. The wave continues with its other nodes.
     case recovered(node: String)
     /// The node is permanently out of service, and stays cordoned.
     case retired(node: String)
     /// The user-set labels, taints and annotations of the node were copied to its replacement node. `gained` lists the
     /// added entries.
-    case inherited(node: String, heir: String, gained: [String])
+    case metadataCopied(node: String, replacementNode: String, added: [String])
     /// The node is permanently out of service, and its Node object is deleted.
     case deleted(node: String)
     /// The node's machine is powered off, and `proof` describes the evidence. From now on, the node's pods are removed
     /// without waiting for the kubelet.
-    case declaredOff(node: String, proof: String)
+    case declaredPoweredOff(node: String, evidence: String)
     /// The node's member was removed from etcd.
-    case memberRemoved(node: String, member: String)
+    case etcdMemberRemoved(node: String, member: String)
     /// The cluster has removed the pods of a powered-off node, and detached their volumes.
     case evacuated(node: String)
     /// All nodes of the wave are back, and the workloads are as healthy as before the wave.
@@ -74,48 +74,48 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case steering(nodes: [String])
     /// Exactly these nodes carry the `PreferNoSchedule` taint that steers pods away from nodes that await maintenance.
     /// `trouble` describes a failure to set the taint.
-    case steered(nodes: [String], trouble: String?)
+    case steered(nodes: [String], failure: String?)
     case nodeFailed(node: String, phase: NodePhase, reason: String)
     /// A node of the cluster turned NotReady. It does not have to be a node of the plan.
     case nodeNotReady(node: String, message: String?, inMaintenance: Bool)
     case nodeReadyAgain(node: String)
     /// A user has asked the run to skip the node, and to continue with the other nodes.
-    case skipWanted(node: String, by: String)
+    case skipRequested(node: String, by: String)
     /// The run was asked to stop.
     case interrupted
     /// Records who asked the run to stop; an `interrupted` event follows. `who` is `USER@HOST`, or names the signed
     /// order (a signed instruction to Evenkeel's agent). It is nil if unknown.
-    case stopRequested(by: StopRequestSource, who: String?)
+    case stopRequested(by: StopRequestSource, user: String?)
     /// The run has halted: no action is in progress, and none will start. `code` is nil only in journals of older
     /// releases.
-    case halted(reason: String, code: HaltCode? = .other)
+    case halted(reason: String, code: HaltReasonCode? = .other)
     case resumed
     case finished
     /// A process has started or resumed the run.
-    case takenUp(by: RunSession)
+    case sessionStarted(by: RunSession)
     /// The run is paused: for now, it starts the maintenance of no further node.
-    case held(reason: String)
+    case nodeStartsPaused(reason: String)
     /// A stopping run was asked to halt sooner, without finishing the playbook on the nodes in maintenance.
-    case hurried
+    case quickStopRequested
     /// A user is aborting the run. The run's nodes are uncordoned where that is safe.
     case aborting(by: String)
     /// The step is about to be undone on the node. From now on, its changes may be partly reverted.
     case undoing(node: String, step: Int)
     /// The undo of the step on the node has ended.
-    case undone(node: String, step: Int, report: StepReport)
+    case undone(node: String, step: Int, report: PlaybookStepResult)
     /// The node stays cordoned, for example because an abort cannot uncordon it safely.
-    case left(node: String, reason: String)
+    case leftCordoned(node: String, reason: String)
     /// The run is aborted and cannot be resumed. Earlier `left` events name the nodes that stay cordoned.
     case aborted
     /// A gate (a user-defined check that the run waits for) has passed at this point of the run.
-    case gateOpened(gate: String, place: GatePointInRun)
+    case gatePassed(gate: String, point: HealthGateTrigger)
     /// A gate (a user-defined check that the run waits for) did not pass in time, or approval was denied. The run
     /// starts no further node.
-    case gateClosed(gate: String, place: GatePointInRun, reason: String)
+    case gateFailed(gate: String, point: HealthGateTrigger, reason: String)
     /// The cluster no longer matches the plan, and the policy is to halt in that case.
     case drifted(reason: String)
     /// The run continues without the node. `code` is nil only in journals of older releases.
-    case skipped(node: String, reason: String, code: SkipCode? = .other)
+    case skipped(node: String, reason: String, code: SkipReasonCode? = .other)
     /// After the last wave, a pod is about to move to an emptier node. Also records how full the nodes are before the
     /// move.
     case relocating(PodRelocation, NodeUtilizationRange)
@@ -123,6 +123,46 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case relocated(pod: PodID, hasLeft: Bool)
     /// Rebalancing has ended: no more pods are moved.
     case rebalanced(RebalanceSummary)
+
+    private enum CodingKeys: String, CodingKey {
+        case waveAdmitted, replanned, startedEarly = "joined", prepared, readinessRecorded = "measured", cordoned,
+            evictionAdmitted, deletionAdmitted, evictionRefused, podGone, drained, rebooting, stepFinished, podStarted,
+            probeUnavailable, stepNotice, stepRetried, verified, uncordoned, foundUncordoned = "foundOpen", recovered,
+            retired, metadataCopied = "inherited", deleted, declaredPoweredOff = "declaredOff", etcdMemberRemoved =
+            "memberRemoved", evacuated, waveFinished, steering, steered, nodeFailed, nodeNotReady, nodeReadyAgain,
+            skipRequested = "skipWanted", interrupted, stopRequested, halted, resumed, finished, sessionStarted =
+            "takenUp", nodeStartsPaused = "held", quickStopRequested = "hurried", aborting, undoing, undone,
+            leftCordoned = "left", aborted, gatePassed = "gateOpened", gateFailed = "gateClosed", drifted, skipped,
+            relocating, relocated, rebalanced
+    }
+
+    private enum ReadinessRecordedCodingKeys: String, CodingKey {
+        case node, readiness = "fitness"
+    }
+
+    private enum MetadataCopiedCodingKeys: String, CodingKey {
+        case node, replacementNode = "heir", added = "gained"
+    }
+
+    private enum DeclaredPoweredOffCodingKeys: String, CodingKey {
+        case node, evidence = "proof"
+    }
+
+    private enum SteeredCodingKeys: String, CodingKey {
+        case nodes, failure = "trouble"
+    }
+
+    private enum StopRequestedCodingKeys: String, CodingKey {
+        case by, user = "who"
+    }
+
+    private enum GatePassedCodingKeys: String, CodingKey {
+        case gate, point = "place"
+    }
+
+    private enum GateFailedCodingKeys: String, CodingKey {
+        case gate, point = "place", reason
+    }
 }
 
 extension RunEvent {
@@ -132,15 +172,15 @@ extension RunEvent {
         case .cordoned(let node), .evictionAdmitted(let node, _, _), .evictionRefused(let node, _, _, _, _),
             .deletionAdmitted(let node, _, _, _), .podGone(let node, _, _), .drained(let node),
             .rebooting(let node, _, _), .stepFinished(let node, _, _), .verified(let node), .uncordoned(let node),
-            .foundOpen(let node), .recovered(let node), .retired(let node), .deleted(let node),
-            .inherited(let node, _, _), .stepNotice(let node, _, _), .stepRetried(let node, _, _, _, _),
-            .declaredOff(let node, _),
-            .memberRemoved(let node, _), .evacuated(let node), .measured(let node, _),
+            .foundUncordoned(let node), .recovered(let node), .retired(let node), .deleted(let node),
+            .metadataCopied(let node, _, _), .stepNotice(let node, _, _), .stepRetried(let node, _, _, _, _),
+            .declaredPoweredOff(let node, _),
+            .etcdMemberRemoved(let node, _), .evacuated(let node), .readinessRecorded(let node, _),
             .prepared(let node, _), .nodeNotReady(let node, _, _), .nodeReadyAgain(let node),
             .podStarted(let node, _), .probeUnavailable(let node, _),
-            .nodeFailed(let node, _, _), .undoing(let node, _), .undone(let node, _, _), .left(let node, _),
-            .skipped(let node, _, _), .skipWanted(let node, _),
-            .joined(let node, _), .gateOpened(_, .node(let node)), .gateClosed(_, .node(let node), _):
+            .nodeFailed(let node, _, _), .undoing(let node, _), .undone(let node, _, _), .leftCordoned(let node, _),
+            .skipped(let node, _, _), .skipRequested(let node, _),
+            .startedEarly(let node, _), .gatePassed(_, .node(let node)), .gateFailed(_, .node(let node), _):
             node
         default: nil
         }
@@ -167,12 +207,16 @@ extension RunEvent {
 
 /// The point in a run at which a gate is checked. A gate is a user-defined check that must pass before the run
 /// continues.
-package enum GatePointInRun: Hashable, Sendable, Codable {
-    case campaign
+package enum HealthGateTrigger: Hashable, Sendable, Codable {
+    case start
     case wave(Int)
     /// The gate is checked after this node's maintenance. The node is uncordoned only when the check has passed.
     case node(String)
     case end
+
+    private enum CodingKeys: String, CodingKey {
+        case start = "campaign", wave, node, end
+    }
 }
 
 /// Records one start or resume of a run: which user and which process executed the run, and with which inputs.
@@ -185,21 +229,21 @@ package struct RunSession: Hashable, Sendable, Codable {
     /// SHA-256 of the plan file, in hexadecimal.
     package var plan: String
     /// The playbook's steps, grouped by the nodes that have the same steps.
-    package var steps: [PlaybookStepNamesForNodes]
+    package var steps: [NodeGroupSteps]
     /// The playbook's inputs, without the secret ones.
     package var inputs: [String: String]
     /// SHA-256 of each file that the run uploads to nodes, in hexadecimal. Nil if there are no files, or too many.
     package var files: [String: String]?
     /// The maintenance windows of the run, and the maintenance schedule that started it, if any. Nil in journals of
     /// older releases.
-    package var conditions: RunStartConditions?
+    package var conditions: RunStartSettings?
 
     package init(
         user: String,
         process: Int,
         release: String,
         plan: String,
-        steps: [PlaybookStepNamesForNodes],
+        steps: [NodeGroupSteps],
         inputs: [String: String] = [:],
         files: [String: String]? = nil
     ) {
@@ -220,7 +264,7 @@ package struct RunSession: Hashable, Sendable, Codable {
 }
 
 /// A group of nodes, and the names of the playbook steps that run on them.
-package struct PlaybookStepNamesForNodes: Hashable, Sendable, Codable {
+package struct NodeGroupSteps: Hashable, Sendable, Codable {
     package var nodes: [String]
     package var steps: [String]
 
@@ -230,9 +274,9 @@ package struct PlaybookStepNamesForNodes: Hashable, Sendable, Codable {
     }
 
     /// Groups the nodes that have the same steps, and sorts the groups.
-    package static func lists(of steps: [String: [String]]) -> [PlaybookStepNamesForNodes] {
+    package static func lists(of steps: [String: [String]]) -> [NodeGroupSteps] {
         let groups = Dictionary(grouping: steps.keys.sorted()) { steps[$0, default: []] }
-        return groups.map { PlaybookStepNamesForNodes(nodes: $0.value, steps: $0.key) }
+        return groups.map { NodeGroupSteps(nodes: $0.value, steps: $0.key) }
             .sorted { ($0.nodes.first ?? "") < ($1.nodes.first ?? "") }
     }
 }
@@ -279,7 +323,7 @@ package struct WorkloadHealth: Hashable, Sendable, Codable {
 }
 
 /// The result of a playbook step on a node.
-package struct StepReport: Hashable, Sendable, Codable {
+package struct PlaybookStepResult: Hashable, Sendable, Codable {
     package enum Outcome: String, Hashable, Sendable, Codable {
         case done
         /// The step's check found nothing to do.
@@ -310,7 +354,7 @@ package struct StepReport: Hashable, Sendable, Codable {
     }
 }
 
-extension StepReport {
+extension PlaybookStepResult {
     private static let maxLineLength = 300
 
     /// The failure in one line: the step's name, the reason, and the error output of its script.

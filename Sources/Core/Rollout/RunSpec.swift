@@ -24,7 +24,7 @@ package struct RunSpec: Hashable, Sendable {
     /// How long the run watches the cluster after a canary wave (a small test wave), before the next wave starts.
     package var soak: Duration
     /// How a drain treats the pods of Jobs.
-    package var jobs: JobPolicy
+    package var jobs: JobDrainPolicy
     /// The waivers: findings that would block a node, but that the user has accepted.
     package var waivers: [Waiver]
     /// False if the nodes are removed permanently: they are drained, and stay cordoned.
@@ -66,11 +66,11 @@ package struct RunSpec: Hashable, Sendable {
     package var haltsOnDrift: Bool
     /// The names of the gates: user-defined checks that must pass before the run continues. Gates are checked before
     /// the first wave, before each wave, before each uncordon, or at the end.
-    package var gates: GateNames
+    package var gates: HealthGateNames
     /// The maintenance windows in which waves may start.
-    package var windows: WindowSchedule
+    package var windows: MaintenanceWindowSchedule
     /// Decides what happens to nodes in maintenance when a maintenance window closes.
-    package var onWindowClose: WindowClosePolicy
+    package var onWindowClose: MaintenanceWindowEndPolicy
     /// The expected durations of a node's maintenance and of one round of evictions. They are used to decide whether a
     /// wave fits into a maintenance window.
     package var expected: ExpectedDurations
@@ -87,7 +87,7 @@ package struct RunSpec: Hashable, Sendable {
         targetVersion: Version? = nil,
         defaultBudget: CountOrPercent? = .count(1),
         soak: Duration = .zero,
-        jobs: JobPolicy = .evict,
+        jobs: JobDrainPolicy = .evict,
         waivers: [Waiver] = [],
         returnsNodes: Bool = true,
         replacementNode: String? = nil,
@@ -101,9 +101,9 @@ package struct RunSpec: Hashable, Sendable {
         maxFailures: Int = 1,
         undoesFailures: Bool = false,
         haltsOnDrift: Bool = false,
-        gates: GateNames = GateNames(),
-        windows: WindowSchedule = WindowSchedule(),
-        onWindowClose: WindowClosePolicy = .finish,
+        gates: HealthGateNames = HealthGateNames(),
+        windows: MaintenanceWindowSchedule = MaintenanceWindowSchedule(),
+        onWindowClose: MaintenanceWindowEndPolicy = .finish,
         expected: ExpectedDurations = ExpectedDurations(),
         timeouts: RunTimeouts = RunTimeouts()
     ) {
@@ -168,7 +168,7 @@ extension RunSpec {
 }
 
 /// Decides what happens to nodes in maintenance when a maintenance window closes.
-package enum WindowClosePolicy: String, Hashable, Sendable, Codable, CaseIterable {
+package enum MaintenanceWindowEndPolicy: String, Hashable, Sendable, Codable, CaseIterable {
     /// The nodes finish their maintenance.
     case finish
     /// The nodes stop after their current step, and continue in the next maintenance window.

@@ -53,17 +53,22 @@ package final class SSHConnection: Sendable {
         outputLimit: Int = 1_048_576,
         onOutput: (@Sendable (SSHOutput) -> Void)? = nil
     ) async throws -> SSHCommandResult {
-        let request = CommandRequest(line: command, input: standardInput, outputLimit: outputLimit, onOutput: onOutput)
+        let request = SSHCommandRequest(
+            line: command,
+            input: standardInput,
+            outputLimit: outputLimit,
+            onOutput: onOutput
+        )
         return try await log.measure("command", ["purpose": purpose], outcome: { ["exit": $0.exit.logText] }) {
             try await send(request, timeout: timeout)
         }
     }
 
-    private func send(_ request: CommandRequest, timeout: Duration?) async throws -> SSHCommandResult {
+    private func send(_ request: SSHCommandRequest, timeout: Duration?) async throws -> SSHCommandResult {
         let id = nextID()
         return try await perform { [endpoint] engine, promise in
             engine.start(
-                RemoteCommandJob(id: id, endpoint: endpoint, request: request, promise: promise),
+                RemoteCommandOperation(id: id, endpoint: endpoint, request: request, promise: promise),
                 limit: timeout,
                 timeout: timeout.map { SSHError.commandTimedOut(endpoint, after: $0) }
             )

@@ -1,4 +1,3 @@
-
 /// The address of an SSH server, and the user name to log in with.
 package struct SSHEndpoint: Sendable, Hashable, CustomStringConvertible {
     /// The host name or IP address, as the user wrote it. `known_hosts` is searched for this name.

@@ -1,4 +1,3 @@
-
 /// A phase of setting up a connection that can time out.
 package enum SSHConnectionPhase: String, Sendable, Equatable {
     case connect = "the TCP connection"

@@ -53,7 +53,7 @@ struct SSHLog: Sendable {
     }
 }
 
-extension SSHExit {
+extension SSHExitStatus {
     /// The exit status, or the signal as in `SIGKILL`.
     var logText: String {
         switch self {

@@ -1,4 +1,3 @@
-
 /// The timeouts for the phases of an SSH connection setup, and the keepalive interval.
 package struct SSHTimeouts: Sendable, Equatable {
     /// The timeout for the TCP connection.

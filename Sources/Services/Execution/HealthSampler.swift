@@ -5,8 +5,8 @@ import Rollout
 /// Turns snapshots and changes of the cluster into health samples. A sample is produced whenever the pod counts of a
 /// workload or PDB change. After a change, only the affected workloads and PDBs are recounted.
 struct HealthSampler {
-    private var counts: HealthCounts?
-    private var last: [RunHealthSample.Subject: RunHealthSample] = [:]
+    private var counts: ClusterHealthTracker?
+    private var last: [RunHealthSample.MonitoredObject: RunHealthSample] = [:]
     /// The workloads that each PDB selected when it was last seen.
     private var selectedWorkloads: [BudgetID: [WorkloadID]] = [:]
 
@@ -18,7 +18,7 @@ struct HealthSampler {
     /// Returns a health sample for each workload and PDB whose pod counts in this snapshot differ from the last known
     /// ones.
     mutating func samples(of cluster: Cluster, at instant: Instant) -> [RunHealthSample] {
-        var fresh = HealthCounts(cluster, guarded: selectedWorkloads)
+        var fresh = ClusterHealthTracker(cluster, guarded: selectedWorkloads)
         _ = fresh.changes()
         counts = fresh
         let present = fresh.readings.compactMap { RunHealthSample($0, at: instant) }
@@ -75,8 +75,8 @@ struct HealthSampler {
 extension RunHealthSample {
     /// Converts a health reading into a sample. Nil if the reading is about a node, because a run only samples
     /// workloads and PDBs.
-    fileprivate init?(_ reading: CurrentResourceHealth, at instant: Instant) {
-        let subject: Subject
+    fileprivate init?(_ reading: ObjectHealth, at instant: Instant) {
+        let subject: MonitoredObject
         switch reading.subject {
         case .workload(let id): subject = .workload(id)
         case .budget(let id): subject = .budget(id)

@@ -143,7 +143,7 @@ package struct LiveWaveValidator: WaveValidator {
     ///
     /// First checks that the policy and the PDBs allow each candidate in addition to the cordoned nodes. Then checks
     /// that the candidate's pods fit on other nodes, together with the pods of the nodes that are draining.
-    package func earlyStarts(for request: EarlyNodeStartValidationInput, in cluster: Cluster) -> [EarlyStart] {
+    package func earlyStarts(for request: EarlyStartInput, in cluster: Cluster) -> [EarlyStart] {
         let now = time.now
         var rules = policy()
         if let drainAhead {
@@ -200,7 +200,7 @@ package struct LiveWaveValidator: WaveValidator {
     /// pods that would stay Pending until their own node is back. Nil if capacity is lacking.
     private func waiting(
         with batch: some Collection<String>,
-        _ request: EarlyNodeStartValidationInput,
+        _ request: EarlyStartInput,
         _ rules: MaintenancePolicy,
         in baseCluster: Cluster,
         by checker: PlanVerifier,
@@ -237,7 +237,7 @@ package struct LiveWaveValidator: WaveValidator {
     /// other cordoned nodes have returned. A faster run is not worth an outage.
     private func isNeedlessOutage(
         _ waiting: Set<PodID>,
-        _ request: EarlyNodeStartValidationInput,
+        _ request: EarlyStartInput,
         _ rules: MaintenancePolicy,
         in cluster: Cluster,
         at now: Instant
@@ -268,7 +268,7 @@ package struct LiveWaveValidator: WaveValidator {
     /// - Returns: the nodes, the part of the cluster that matters for their drain, and the verifier that checked them.
     private func admissible(
         from queue: inout ArraySlice<String>,
-        _ request: EarlyNodeStartValidationInput,
+        _ request: EarlyStartInput,
         by rules: MaintenancePolicy,
         in cluster: Cluster,
         at now: Instant
@@ -309,8 +309,7 @@ package struct LiveWaveValidator: WaveValidator {
 
     /// Returns the candidate nodes that may start ahead of their wave. If any control plane nodes are among the
     /// candidates, only those may start.
-    private func eligibleCandidates(_ request: EarlyNodeStartValidationInput, _ controlPlane: ControlPlane) -> [String]
-    {
+    private func eligibleCandidates(_ request: EarlyStartInput, _ controlPlane: ControlPlane) -> [String] {
         let members = request.candidates.filter(controlPlane.contains)
         return members.isEmpty ? request.candidates : members
     }
@@ -327,7 +326,7 @@ package struct LiveWaveValidator: WaveValidator {
         at now: Instant,
         effort: Int = HopPlanner.defaultEffort,
         hasRounds: Bool = false,
-        detail: PlanDetail = .waves
+        detail: PlanDetailLevel = .waves
     ) -> Plan {
         var narrowed = planRequest
         narrowed.nodeNames = nodes

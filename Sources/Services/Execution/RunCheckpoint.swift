@@ -62,10 +62,10 @@ package struct RunCheckpoint: Sendable {
             defer { lastEventAt = entry.at }
             switch entry.event {
             case .cordoned: (out, isVerified, openSince, end) = (out ?? entry.at, false, nil, nil)
-            case .foundOpen: openSince = lastEventAt
+            case .foundUncordoned: openSince = lastEventAt
             case .stepFinished(_, let step, let report) where report.outcome != .failed: steps = step + 1
             case .verified: isVerified = true
-            case .uncordoned where isVerified, .left where isVerified, .retired, .deleted:
+            case .uncordoned where isVerified, .leftCordoned where isVerified, .retired, .deleted:
                 end = "\((out ?? entry.at).milliseconds),\((openSince ?? entry.at).milliseconds),\(steps)"
             case .skipped(_, let reason, let code): end = "-,\(code?.rawValue ?? "-"),\(reason)"
             case .nodeFailed: end = nil
@@ -127,13 +127,13 @@ extension SharedRunState {
         -> [RecordedEvent]
     {
         guard let out = Int64(out), let back = Int64(back) else {
-            let code = SkipCode(rawValue: String(back))
+            let code = SkipReasonCode(rawValue: String(back))
             return [RecordedEvent(at: end, event: .skipped(node: node, reason: rest, code: code))]
         }
         let (first, last) = (Instant(milliseconds: out), Instant(milliseconds: back))
         var events: [(Instant, RunEvent)] = [(first, .cordoned(node: node)), (first, .drained(node: node))]
         if let steps = Int(rest), steps > 0 {
-            let report = StepReport(name: "the steps before", outcome: .alreadyDone)
+            let report = PlaybookStepResult(name: "the steps before", outcome: .alreadyDone)
             events.append((last, .stepFinished(node: node, step: steps - 1, report: report)))
         }
         events += [(last, .verified(node: node)), (last, .uncordoned(node: node))]
@@ -175,7 +175,7 @@ extension RunEvent {
     /// drop them.
     fileprivate var supersedesEarlier: Bool {
         switch self {
-        case .takenUp, .waveAdmitted: true
+        case .sessionStarted, .waveAdmitted: true
         default: false
         }
     }
@@ -183,10 +183,10 @@ extension RunEvent {
     /// Drops the details of this event that are no longer needed after `later`, a newer event of the same kind.
     fileprivate mutating func dropDetails(supersededBy later: RunEvent) {
         switch (self, later) {
-        case (.takenUp(var session), .takenUp):
+        case (.sessionStarted(var session), .sessionStarted):
             session.steps = []
             session.files = nil
-            self = .takenUp(by: session)
+            self = .sessionStarted(by: session)
         case (.waveAdmitted(let wave, _), .waveAdmitted): self = .waveAdmitted(wave: wave, healthy: [])
         default: break
         }
@@ -194,7 +194,7 @@ extension RunEvent {
 
     fileprivate var outlivesWave: Bool {
         switch self {
-        case .takenUp, .stopRequested: true
+        case .sessionStarted, .stopRequested: true
         default: isSteering
         }
     }

@@ -7,7 +7,7 @@ package import Rollout
 package struct RunSetup: Sendable {
     package var run: RunRecord
     package var spec: RunSpec
-    package var jobs: [String: NodePlaybookJob]
+    package var jobs: [String: NodePlaybookTask]
     /// The time after which the Lease expires unless it is renewed.
     package var leaseDuration: Duration
     /// The user and the process that start or resume the run, for the journal's `takenUp` event. If nil, that event is
@@ -20,7 +20,7 @@ package struct RunSetup: Sendable {
     /// The run's record in the form that is stored in the cluster. To save space, the plan in this record omits the
     /// parts that can be computed again.
     package var storedRun: RunRecord
-    package var gates: [GateSettings]
+    package var gates: [HealthGateSettings]
     /// True if this process continues a run that another computer was executing.
     package var takesOver: Bool
     /// The nodes that Evenkeel cannot reach or use now, each with the reason. The run skips these nodes.
@@ -34,14 +34,14 @@ package struct RunSetup: Sendable {
     package init(
         run: RunRecord,
         spec: RunSpec,
-        jobs: [String: NodePlaybookJob],
+        jobs: [String: NodePlaybookTask],
         leaseDuration: Duration = .seconds(30),
         session: RunSession? = nil,
         abortsRun: Bool = false,
         holder: String? = nil,
         takesOver: Bool = false,
         storedPlan: String? = nil,
-        gates: [GateSettings] = [],
+        gates: [HealthGateSettings] = [],
         unreachableNodes: [String: String] = [:],
         poweredOffNode: (node: String, proof: String)? = nil,
         isWatched: Bool = true
@@ -68,7 +68,7 @@ package struct RunSetup: Sendable {
 }
 
 /// The playbook steps for one node, and how to reach its machine.
-package struct NodePlaybookJob: Sendable {
+package struct NodePlaybookTask: Sendable {
     package var target: NodeSSHTarget
     /// The script that checks whether the node needs maintenance. Nil if the node is maintained without such a check.
     package var needed: String?
@@ -146,7 +146,7 @@ extension ExecutionError: CustomStringConvertible {
             return
                 "the cluster keeps a copy of a run that this release cannot read, so another machine may have continued "
                 + "this run: nothing was changed; use the newest release of Evenkeel that works on this cluster"
-        case .leaseLost(let holder): return LeaseFence.lossMessage(to: holder)
+        case .leaseLost(let holder): return LeaseWriteGuard.lossMessage(to: holder)
         }
     }
 }

@@ -87,7 +87,7 @@ package enum RunWaitReason: Hashable, Sendable {
 }
 
 /// Limits how often the message that a run or a node is waiting is repeated.
-struct WaitReportThrottle {
+struct WaitMessageThrottle {
     static let interval: Duration = .seconds(60)
     /// The minimum time between two messages about waiting, even if the reason has changed. Reasons contain numbers
     /// that may change all the time.
@@ -118,7 +118,7 @@ struct WaitReportThrottle {
     mutating func watchRestored() { end(RunWaitReason.cluster) }
 
     /// Forgets all reasons for waiting, because the wave has started.
-    mutating func waveBegan() { self = WaitReportThrottle() }
+    mutating func waveBegan() { self = WaitMessageThrottle() }
 
     /// Records that the run no longer waits for this gate (a configured health check), because the check has passed.
     mutating func gateOpened(_ gate: String) {

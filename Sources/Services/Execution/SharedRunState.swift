@@ -57,8 +57,8 @@ package struct SharedRunState: Hashable, Sendable, Codable {
     private static func legacyName(of holder: String) -> String {
         let digits = Array(holder.suffix(8))
         guard digits.count == 8, digits.allSatisfy(\.isHexDigit) else { return holder }
-        let bytes = stride(from: 0, to: 8, by: 2).map { place in
-            digits[place] == "0" ? String(digits[place + 1]) : String(digits[place...place + 1])
+        let bytes = stride(from: 0, to: 8, by: 2).map { location in
+            digits[location] == "0" ? String(digits[location + 1]) : String(digits[location...location + 1])
         }
         return holder.dropLast(8) + bytes.joined()
     }
@@ -139,7 +139,7 @@ package struct SharedRunState: Hashable, Sendable, Codable {
         switch event {
         // These events need not be stored: a computer that takes the run over can repeat the work. A node's preparation
         // steps first check whether they are already done.
-        case .evictionAdmitted, .evictionRefused, .deletionAdmitted, .podGone, .held, .prepared: false
+        case .evictionAdmitted, .evictionRefused, .deletionAdmitted, .podGone, .nodeStartsPaused, .prepared: false
         // These events need not be stored: a computer that takes the run over reads node readiness from the cluster,
         // and starts its own probe pod.
         case .nodeNotReady, .nodeReadyAgain, .podStarted: false
@@ -173,17 +173,19 @@ extension RunEvent {
     /// Removes the node names from a `takenUp` event if all nodes have the same steps. The stored waves already list
     /// these names.
     fileprivate mutating func dropNodeNames(_ all: [String]) {
-        guard case .takenUp(var session) = self, session.steps.count == 1, session.steps[0].nodes == all else { return }
+        guard case .sessionStarted(var session) = self, session.steps.count == 1, session.steps[0].nodes == all else {
+            return
+        }
         session.steps[0].nodes = []
-        self = .takenUp(by: session)
+        self = .sessionStarted(by: session)
     }
 
     fileprivate mutating func restoreNodeNames(_ all: [String]) {
-        guard case .takenUp(var session) = self, session.steps.count == 1, session.steps[0].nodes.isEmpty else {
+        guard case .sessionStarted(var session) = self, session.steps.count == 1, session.steps[0].nodes.isEmpty else {
             return
         }
         session.steps[0].nodes = all
-        self = .takenUp(by: session)
+        self = .sessionStarted(by: session)
     }
 
     /// The number of healthy pods of each workload at the start of a wave, from a `waveAdmitted` event. Empty for other
@@ -298,13 +300,13 @@ actor SharedRunStateWriter {
     private func withTimeout<Value: Sendable>(
         _ work: @escaping @Sendable () async throws -> Value
     ) async throws -> Value {
-        let (time, place) = (time, store.location)
+        let (time, location) = (time, store.location)
         return try await withThrowingTaskGroup(of: Value.self) { group in
             defer { group.cancelAll() }
             group.addTask { try await work() }
             group.addTask {
                 try await time.sleep(until: time.now + Self.requestTimeout)
-                throw ClusterAPIError.unreachable("\(place): no answer in time")
+                throw ClusterAPIError.unreachable("\(location): no answer in time")
             }
             guard let first = try await group.next() else { throw CancellationError() }
             return first

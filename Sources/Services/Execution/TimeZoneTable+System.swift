@@ -29,7 +29,7 @@ extension TimeZoneTable {
     }
 }
 
-extension WindowSchedule {
+extension MaintenanceWindowSchedule {
     /// Parses the maintenance windows of the settings, and loads their time zones.
     ///
     /// - Parameter now: the start of the period for which the UTC offsets are loaded.

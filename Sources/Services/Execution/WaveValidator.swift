@@ -11,7 +11,7 @@ package protocol WaveValidator: Sendable {
 
     /// Returns the nodes whose maintenance may start before their own wave, while other nodes are still in maintenance.
     /// Used only with the pace `eager`. Empty if no node may start now.
-    func earlyStarts(for request: EarlyNodeStartValidationInput, in cluster: Cluster) -> [EarlyStart]
+    func earlyStarts(for request: EarlyStartInput, in cluster: Cluster) -> [EarlyStart]
 
     /// Describes how the control plane's quorum would be at risk if this node went down now. Nil if the quorum would
     /// hold. Also nil if the node is already down, or is not in the control plane.
@@ -20,7 +20,7 @@ package protocol WaveValidator: Sendable {
 
 extension WaveValidator {
     package func quorumProblem(without node: String, in cluster: Cluster) -> String? { nil }
-    package func earlyStarts(for request: EarlyNodeStartValidationInput, in cluster: Cluster) -> [EarlyStart] { [] }
+    package func earlyStarts(for request: EarlyStartInput, in cluster: Cluster) -> [EarlyStart] { [] }
 }
 
 /// A node that may start before its wave, while other nodes are in maintenance.
@@ -36,7 +36,7 @@ package struct EarlyStart: Hashable, Sendable {
 }
 
 /// The input for deciding which nodes may start their maintenance before their own wave.
-package struct EarlyNodeStartValidationInput: Hashable, Sendable {
+package struct EarlyStartInput: Hashable, Sendable {
     /// The nodes that might start their maintenance before their own wave, in the order in which to try them.
     package var candidates: [String]
     /// All nodes that are cordoned, or about to be.

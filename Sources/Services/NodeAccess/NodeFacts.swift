@@ -38,17 +38,17 @@ package struct NodeFacts: Hashable, Sendable, Codable {
     package var rebootRequired = false
 
     /// Parses the output of ``script``. Each line has a key and its values, separated by tabs.
-    package init(_ text: String, sentAt asked: Instant, receivedAt answered: Instant) {
+    package init(_ text: String, sentAt: Instant, receivedAt: Instant) {
         for line in text.split(whereSeparator: \.isNewline) {
             let parts = line.split(separator: "\t", omittingEmptySubsequences: false).map(String.init)
             guard parts.count >= 2 else { continue }
-            parseLine(parts[0], Array(parts.dropFirst()), asked, answered)
+            parseLine(parts[0], Array(parts.dropFirst()), sentAt, receivedAt)
         }
         disks.sort { $0.path < $1.path }
         certificates.sort { $0.path < $1.path }
     }
 
-    private mutating func parseLine(_ key: String, _ values: [String], _ asked: Instant, _ answered: Instant) {
+    private mutating func parseLine(_ key: String, _ values: [String], _ sentAt: Instant, _ receivedAt: Instant) {
         switch key {
         case "os": os = values[0]
         case "kernel": kernel = values[0]
@@ -66,9 +66,9 @@ package struct NodeFacts: Hashable, Sendable, Codable {
             certificates.append(Certificate(path: values[1], expires: Instant(milliseconds: seconds * 1_000)))
         case "clock":
             guard let nodeSeconds = Double(values[0]) else { return }
-            let roundTrip = answered.milliseconds - asked.milliseconds
+            let roundTrip = receivedAt.milliseconds - sentAt.milliseconds
             clockUncertaintyMilliseconds = (roundTrip + 1) / 2
-            clockSkewMilliseconds = Int64((nodeSeconds * 1_000).rounded()) - (asked.milliseconds + roundTrip / 2)
+            clockSkewMilliseconds = Int64((nodeSeconds * 1_000).rounded()) - (sentAt.milliseconds + roundTrip / 2)
         default: return
         }
     }
@@ -124,9 +124,9 @@ extension SSHNodeShell {
     package func facts(of node: NodeSSHTarget, timeout: Duration = .seconds(30)) async throws -> NodeFacts {
         // Connect first, so that the login time does not add to the error of the clock skew.
         _ = try await connection(to: node)
-        let asked = time.now
+        let sentAt = time.now
         let result = try await run("sh -s", standardInput: Array(NodeFacts.script.utf8), on: node, timeout: timeout)
         guard result.succeeded else { throw SSHError.commandRefused(node.endpoint) }
-        return NodeFacts(result.standardOutput.text, sentAt: asked, receivedAt: time.now)
+        return NodeFacts(result.standardOutput.text, sentAt: sentAt, receivedAt: time.now)
     }
 }

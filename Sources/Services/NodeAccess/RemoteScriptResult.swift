@@ -4,7 +4,7 @@ import SSH
 
 /// How a script on a node ended, as far as Evenkeel knows.
 enum RemoteScriptResult: Equatable {
-    case exited(SSHExit, elapsed: Duration)
+    case exited(SSHExitStatus, elapsed: Duration)
     /// The script had not ended after its timeout plus a margin.
     case timedOut
     /// The node did not run the script. The reason `.busy` means that another script was still running on the node when
@@ -38,6 +38,6 @@ enum RemoteScriptResult: Equatable {
     }
 
     private static func timeoutMessage(_ limit: Duration) -> String {
-        "ran out of time after \(DurationText.format(limit))"
+        "ran out of time after \(DurationSyntax.format(limit))"
     }
 }

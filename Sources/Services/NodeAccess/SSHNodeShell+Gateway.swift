@@ -22,7 +22,9 @@ extension SSHNodeShell {
         let asRoot = try await read(script, become, on: node)
         if case .text(let path, let text) = asRoot { return (path, text) }
         // The attempt to read the file as root did not even start, so report that sudo failed.
-        if case .failed(let words) = asRoot { throw NodeFileError.sudoRefused(node.node, user: user, words: words) }
+        if case .failed(let message) = asRoot {
+            throw NodeFileError.sudoRefused(node.node, user: user, message: message)
+        }
         throw asRoot.error(node.node, paths, user: user, isRoot: true)
     }
 
@@ -87,7 +89,7 @@ extension SSHNodeShell {
             case .unreadable(let path), .text(let path, _):
                 .unreadable(node, path: path, user: user, isRoot: isRoot)
             case .missing: .missing(node, paths: paths)
-            case .failed(let words): .failed(node, words: words)
+            case .failed(let message): .failed(node, message: message)
             }
         }
     }
@@ -122,8 +124,8 @@ extension SSHNodeShell {
 package enum NodeFileError: Error, Hashable, Sendable {
     case missing(String, paths: [String])
     case unreadable(String, path: String, user: String, isRoot: Bool)
-    case sudoRefused(String, user: String, words: String)
-    case failed(String, words: String)
+    case sudoRefused(String, user: String, message: String)
+    case failed(String, message: String)
 }
 
 extension NodeFileError: CustomStringConvertible {
@@ -135,12 +137,12 @@ extension NodeFileError: CustomStringConvertible {
             "\(node): \(path) is there, but cannot be read even as root: is it a file?"
         case .unreadable(let node, let path, let user, false):
             "\(node): \(path) cannot be read by \(user), and ssh.become is none: let sudo be used, or log in as root"
-        case .sudoRefused(let node, let user, let words):
+        case .sudoRefused(let node, let user, let message):
             "\(node): what only root may read cannot be read: \(user) cannot become root"
-                + (words.isEmpty ? "" : " (\(words))")
+                + (message.isEmpty ? "" : " (\(message))")
                 + ": allow \(user) sudo without a password, or name the file of its password in ssh.sudoPasswordFile"
-        case .failed(let node, let words):
-            "\(node): no file can be read there" + (words.isEmpty ? "" : " (\(words))")
+        case .failed(let node, let message):
+            "\(node): no file can be read there" + (message.isEmpty ? "" : " (\(message))")
                 + ": does a shell run for that user?"
         }
     }

@@ -35,7 +35,7 @@ extension SSHNodeShell {
     }
 
     private static func notBackMessage(_ work: NodeStepContext) -> String {
-        "did not come back within \(DurationText.format(work.rebootTimeout))"
+        "did not come back within \(DurationSyntax.format(work.rebootTimeout))"
     }
 
     private static let inhibitedRetryPause: Duration = .seconds(10)
@@ -77,7 +77,7 @@ extension SSHNodeShell {
     }
 
     /// - Returns: nil if the node went down before it answered.
-    private func runRebootCommand(_ node: NodeSSHTarget, _ output: ScriptOutputTail) async throws -> SSHExit? {
+    private func runRebootCommand(_ node: NodeSSHTarget, _ output: ScriptOutputTail) async throws -> SSHExitStatus? {
         let (command, input) = options.rebootCommand(user: node.ssh.user)
         do {
             return try await connection(to: node).execute(

@@ -20,30 +20,30 @@ extension SSHNodeShell {
         variables: [String: String],
         rebootTimeout: Duration,
         rebootedFrom: String?,
-        pass: StepGuard
-    ) async throws -> StepReport {
+        stepGuard: StepGuard
+    ) async throws -> PlaybookStepResult {
         var work = NodeStepContext(step: step, node: node, variables: variables, rebootTimeout: rebootTimeout)
-        work.ticket = pass.ticket
-        work.reportActivity = pass.onActivity
+        work.ticket = stepGuard.ticket
+        work.reportActivity = stepGuard.onActivity
         if step.reboot { work.bootID = rebootedFrom }
         do {
             if work.bootID == nil, try await isDone(work) {
-                return StepReport(name: step.name, outcome: .alreadyDone)
+                return PlaybookStepResult(name: step.name, outcome: .alreadyDone)
             }
-            let notices = ScriptReportMessageScanner(secrets: options.allSecrets) {
-                pass.onActivity(.notice(step: step.name, text: $0))
+            let notices = ScriptNoticeScanner(secrets: options.allSecrets) {
+                stepGuard.onActivity(.notice(step: step.name, text: $0))
             }
             var attempt = 1
             while true {
                 let tail = ScriptOutputTail(secrets: options.allSecrets, notices: notices)
-                let failure = try await runAttempt(&work, tail, pass)
+                let failure = try await runAttempt(&work, tail, stepGuard)
                 guard let failure else {
-                    return StepReport(work, attempts: attempt, output: tail.text, failure: nil)
+                    return PlaybookStepResult(work, attempts: attempt, output: tail.text, failure: nil)
                 }
-                let isLast = attempt > step.retries ? true : await !pass.mayRetry()
-                if isLast { return try await undoAndReport(work, attempt, tail, pass, after: failure) }
-                let report = StepReport(work, attempts: attempt, output: tail.text, failure: redacted(failure))
-                pass.onActivity(
+                let isLast = attempt > step.retries ? true : await !stepGuard.mayRetry()
+                if isLast { return try await undoAndReport(work, attempt, tail, stepGuard, after: failure) }
+                let report = PlaybookStepResult(work, attempts: attempt, output: tail.text, failure: redacted(failure))
+                stepGuard.onActivity(
                     .retry(step: step.name, failedAttempt: attempt, of: step.retries + 1, reason: report.cause)
                 )
                 let delay = Self.pause(afterAttempt: attempt)
@@ -53,7 +53,7 @@ extension SSHNodeShell {
                 attempt += 1
             }
         } catch let error as PlaybookScriptError {
-            return StepReport(work, attempts: 1, output: "", failure: error.description)
+            return PlaybookStepResult(work, attempts: 1, output: "", failure: error.description)
         }
     }
 
@@ -64,7 +64,7 @@ extension SSHNodeShell {
         script: String,
         on node: NodeSSHTarget,
         variables: [String: String]
-    ) async throws -> StepReport {
+    ) async throws -> PlaybookStepResult {
         try await ask(needed: script, on: node, variables: variables, takesLock: true)
     }
 
@@ -77,7 +77,7 @@ extension SSHNodeShell {
         on node: NodeSSHTarget,
         variables: [String: String],
         takesLock: Bool
-    ) async throws -> StepReport {
+    ) async throws -> PlaybookStepResult {
         let step = PlaybookStep(name: "needed", check: script)
         var work = NodeStepContext(step: step, node: node, variables: variables, rebootTimeout: .zero)
         (work.isYesNoScript, work.takesLock) = (true, takesLock)
@@ -85,9 +85,9 @@ extension SSHNodeShell {
         let end = try await executeRetryingOnce(script, work, tail)
         if case .connectionLost(let error) = end { throw error }
         if case .exited(.status(RemoteScriptRenderer.answerNoExitCode), _) = end {
-            return StepReport(name: step.name, outcome: .alreadyDone)
+            return PlaybookStepResult(name: step.name, outcome: .alreadyDone)
         }
-        return StepReport(work, attempts: 1, output: tail.text, failure: end.failure(limit: step.timeout))
+        return PlaybookStepResult(work, attempts: 1, output: tail.text, failure: end.failure(limit: step.timeout))
     }
 
     /// The pause before a retry: 2 s after the first attempt, then doubled each time, up to 30 s.
@@ -101,14 +101,14 @@ extension SSHNodeShell {
     private func runAttempt(
         _ work: inout NodeStepContext,
         _ tail: ScriptOutputTail,
-        _ pass: StepGuard
+        _ stepGuard: StepGuard
     ) async throws -> String? {
         if work.bootID == nil, !work.step.uploads.isEmpty {
-            try await pass.waitForPermission(clock: time)
+            try await stepGuard.waitForPermission(clock: time)
             if let failure = try await upload(work) { return failure }
         }
         if work.bootID == nil, let script = work.step.run {
-            let end = try await execute(script, work, tail, by: pass)
+            let end = try await execute(script, work, tail, by: stepGuard)
             // The first attempt skips the script if the node has recorded that an earlier Evenkeel process ran it
             // successfully. Later attempts must not use that record.
             work.hasRun = true
@@ -117,7 +117,7 @@ extension SSHNodeShell {
                 if let failure = try await failureUnlessDone(work, failure) { return failure }
             }
         }
-        if work.step.reboot, let failure = try await reboot(&work, tail, pass) { return failure }
+        if work.step.reboot, let failure = try await reboot(&work, tail, stepGuard) { return failure }
         if let script = work.step.verify {
             let end = try await executeRetryingOnce(script, work, tail)
             if let failure = end.failure(limit: work.step.timeout) { return "verify: \(failure)" }
@@ -139,22 +139,22 @@ extension SSHNodeShell {
         _ work: NodeStepContext,
         _ attempts: Int,
         _ tail: ScriptOutputTail,
-        _ pass: StepGuard,
+        _ stepGuard: StepGuard,
         after reason: String
-    ) async throws -> StepReport {
+    ) async throws -> PlaybookStepResult {
         var undoFailure: String?
         if let script = work.step.undo {
-            var pass = pass
-            pass.ticket = pass.ticket?.forUndo
+            var stepGuard = stepGuard
+            stepGuard.ticket = stepGuard.ticket?.forUndo
             do {
-                undoFailure = try await executeRetryingOnce(script, work, tail, by: pass).failure(
+                undoFailure = try await executeRetryingOnce(script, work, tail, by: stepGuard).failure(
                     limit: work.step.timeout
                 )
             } catch let error as SSHError { undoFailure = "\(error)" }
         }
         let isUndone = work.step.undo != nil && undoFailure == nil
         let end = isUndone ? "; undone" : undoFailure.map { "; undo: \($0)" } ?? ""
-        var report = StepReport(work, attempts: attempts, output: tail.text, failure: redacted(reason + end))
+        var report = PlaybookStepResult(work, attempts: attempts, output: tail.text, failure: redacted(reason + end))
         if isUndone { report.isUndone = true }
         return report
     }
@@ -193,12 +193,12 @@ extension SSHNodeShell {
         _ script: String,
         _ work: NodeStepContext,
         _ tail: ScriptOutputTail,
-        by pass: StepGuard? = nil
+        by stepGuard: StepGuard? = nil
     ) async throws -> RemoteScriptResult {
-        let end = try await execute(script, work, tail, by: pass)
+        let end = try await execute(script, work, tail, by: stepGuard)
         guard case .connectionLost(let error) = end else { return end }
         DebugLog.retry("step", attempt: 1, error: error, ["node": work.node.node, "step": work.step.name])
-        return try await execute(script, work, tail, by: pass)
+        return try await execute(script, work, tail, by: stepGuard)
     }
 
     /// Runs a script, but first waits until any other Evenkeel script on the node has ended. The other script may be
@@ -211,17 +211,17 @@ extension SSHNodeShell {
         _ script: String,
         _ work: NodeStepContext,
         _ tail: ScriptOutputTail,
-        by pass: StepGuard? = nil
+        by stepGuard: StepGuard? = nil
     ) async throws -> RemoteScriptResult {
         let deadline = time.now + work.step.timeout + RemoteScriptRenderer.killDelay
-        var ticket = pass?.ticket ?? work.ticket?.forReadOnlyScript
+        var ticket = stepGuard?.ticket ?? work.ticket?.forReadOnlyScript
         if work.hasRun { ticket?.skipsIfSucceeded = false }
         while true {
-            try await pass?.waitForPermission(clock: time)
+            try await stepGuard?.waitForPermission(clock: time)
             let end = try await executeUnlessBusy(script, work, tail, ticket)
             if end == .refused(.overtaken) { throw StepSupersededError() }
             guard end == .refused(.busy), time.now < deadline else { return end }
-            if await pass?.mayRetry() == false { return end }
+            if await stepGuard?.mayRetry() == false { return end }
             work.reportActivity(.busyMachine)
             let fields = ["node": work.node.node, "step": work.step.name]
             DebugLog.retry("step", delay: Self.busyPause, reason: "another step runs on the node", fields)
@@ -261,9 +261,9 @@ extension SSHNodeShell {
                 standardInput: preamble + text,
                 timeout: limit + RemoteScriptRenderer.killDelay + .seconds(5),
                 outputLimit: 128,
-                onOutput: { if !$0.isRefusal { tail.append($0) } }
+                onOutput: { if !$0.isFencingRejection { tail.append($0) } }
             )
-            if let refusal = result.refusal { return .refused(refusal) }
+            if let rejection = result.fencingRejection { return .refused(rejection) }
             return .exited(result.exit, elapsed: elapsed())
         } catch SSHError.commandTimedOut {
             await closeConnection(work.node)
@@ -305,23 +305,23 @@ struct NodeStepContext {
 }
 
 extension SSHOutput {
-    fileprivate var isRefusal: Bool {
+    fileprivate var isFencingRejection: Bool {
         guard case .standardError(let bytes) = self else { return false }
         return ScriptFencingToken.RejectionReason.allCases.contains { bytes.starts(with: $0.marker.utf8) }
     }
 }
 
 extension SSHCommandResult {
-    fileprivate var refusal: ScriptFencingToken.RejectionReason? {
+    fileprivate var fencingRejection: ScriptFencingToken.RejectionReason? {
         let errorText = standardError.text
-        return ScriptFencingToken.RejectionReason.allCases.first { refusal in
-            let expected = "\(refusal.marker)\n"
-            return exit == .status(refusal.exitCode) && errorText == expected
+        return ScriptFencingToken.RejectionReason.allCases.first { rejection in
+            let expected = "\(rejection.marker)\n"
+            return exit == .status(rejection.exitCode) && errorText == expected
         }
     }
 }
 
-extension StepReport {
+extension PlaybookStepResult {
     fileprivate init(_ work: NodeStepContext, attempts: Int, output: String, failure: String?) {
         self.init(
             name: work.step.name,

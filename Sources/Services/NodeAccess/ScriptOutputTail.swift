@@ -12,15 +12,15 @@ final class ScriptOutputTail: Sendable {
     static let limit = 16 * 1024
 
     private let limit: Int
-    private let mask: SecretMask
+    private let mask: SecretRedactor
     /// Scans the complete output, before truncation, for lines with `evenkeel-notice: ` (messages for the user). Nil
     /// for scripts that cannot send such messages.
-    let notices: ScriptReportMessageScanner?
+    let notices: ScriptNoticeScanner?
     private let buffer = Mutex(Buffer())
 
-    init(secrets: [String], notices: ScriptReportMessageScanner? = nil, limit: Int = ScriptOutputTail.limit) {
+    init(secrets: [String], notices: ScriptNoticeScanner? = nil, limit: Int = ScriptOutputTail.limit) {
         self.limit = limit
-        mask = SecretMask(secrets)
+        mask = SecretRedactor(secrets)
         self.notices = notices
     }
 

@@ -62,7 +62,7 @@ package struct AgentCommandRunner: Sendable {
     ///
     /// - Parameter program: the path of another Evenkeel executable. Nil to use the agent's own executable.
     func run(_ words: [String], of program: String? = nil) async throws -> CommandResult {
-        let tell = log
+        let logLine = log
         var platform = PlatformOptions()
         platform.teardownSequence = Self.shutdownSequence
         if program != nil {
@@ -89,7 +89,7 @@ package struct AgentCommandRunner: Sendable {
                     tryOrLog { try FileHandle.standardError.write(contentsOf: Data("\(line)\n".utf8)) }
                     continue
                 }
-                tell(line)
+                logLine(line)
                 last = line
             }
             return last
@@ -115,13 +115,13 @@ extension AgentCommandRunner {
         var reason: String?
         /// The cause for which an unfinished run has stopped. Nil for a run that is still active or has ended.
         var stoppedBy: String?
-        var terms: RunStartConditions?
+        var terms: RunStartSettings?
         var nodesDone: Int
         var nodesTotal: Int
         var nodes: [Node]
         var sessions: [SessionEntry]
 
-        var marker: LastRunIDAndSessionCount { LastRunIDAndSessionCount(run: run, sessionCount: sessions.count) }
+        var marker: LastRunMarker { LastRunMarker(run: run, sessionCount: sessions.count) }
 
         private enum CodingKeys: String, CodingKey {
             case run, state, reason, stoppedBy, terms, nodesDone, nodesTotal, nodes

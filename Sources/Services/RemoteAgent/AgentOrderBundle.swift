@@ -21,10 +21,10 @@ package struct AgentOrderBundle: Sendable {
     ///
     /// - Parameter places: the local path of each file.
     /// - Throws: `UserError` if a file differs from the one that was signed.
-    package func write(_ order: Data, _ places: [(file: AgentOrderAttachment, place: String)]) throws {
+    package func write(_ order: Data, _ localPaths: [(file: AgentOrderAttachment, place: String)]) throws {
         let unwritable = UserError("\(path): cannot be written: name another --file")
-        guard let place = UserOutputFile(path).resolvedPath else { throw unwritable }
-        let draft = place + ".part"
+        guard let localPath = UserOutputFile(path).resolvedPath else { throw unwritable }
+        let draft = localPath + ".part"
         guard FileManager.default.createFile(atPath: draft, contents: nil),
             let output = FileHandle(forWritingAtPath: draft)
         else { throw unwritable }
@@ -33,10 +33,10 @@ package struct AgentOrderBundle: Sendable {
             contentsOf: TarHeader(name: Self.orderEntryName, size: order.count).bytes + TarHeader.padded(order)
         )
         var written: Set<String> = []
-        for (file, place) in places where written.insert(file.sha256).inserted {
+        for (file, localPath) in localPaths where written.insert(file.sha256).inserted {
             try output.write(contentsOf: TarHeader(name: Self.name(of: file), size: file.bytes).bytes)
-            guard let input = FileHandle(forReadingAtPath: place), try copy(file, from: input, to: output) else {
-                throw UserError("\(place): has changed since the order was made: make the order again, and sign it")
+            guard let input = FileHandle(forReadingAtPath: localPath), try copy(file, from: input, to: output) else {
+                throw UserError("\(localPath): has changed since the order was made: make the order again, and sign it")
             }
             try output.write(contentsOf: TarHeader.padding(after: file.bytes))
         }
@@ -44,7 +44,7 @@ package struct AgentOrderBundle: Sendable {
         try output.write(contentsOf: Data(count: 2 * TarHeader.size))
         try output.synchronize()
         try output.close()
-        guard rename(draft, place) == 0 else { throw unwritable }
+        guard rename(draft, localPath) == 0 else { throw unwritable }
     }
 
     // MARK: Reading
@@ -64,9 +64,9 @@ package struct AgentOrderBundle: Sendable {
     /// A file with a wrong digest is never put at its target path.
     ///
     /// - Parameter places: the target path of each file.
-    func unpack(_ places: [(file: AgentOrderAttachment, place: String)]) throws {
+    func unpack(_ localPaths: [(file: AgentOrderAttachment, place: String)]) throws {
         defer { if isTemporaryCopy { tryOrLog { try FileManager.default.removeItem(atPath: path) } } }
-        let missing = places.filter { !$0.file.matchesFile(at: $0.place) }
+        let missing = localPaths.filter { !$0.file.matchesFile(at: $0.place) }
         if missing.isEmpty { return }
         guard let input = FileHandle(forReadingAtPath: path) else {
             throw AgentOrderRejectedError("cannot be read", isTemporary: true)
@@ -86,19 +86,19 @@ package struct AgentOrderBundle: Sendable {
         }
     }
 
-    private func extract(_ file: AgentOrderAttachment, from input: FileHandle, to places: [String]) throws {
-        for place in places {
+    private func extract(_ file: AgentOrderAttachment, from input: FileHandle, to localPaths: [String]) throws {
+        for localPath in localPaths {
             let start = try input.offset()
-            let folder = URL(fileURLWithPath: place).deletingLastPathComponent().path
+            let folder = URL(fileURLWithPath: localPath).deletingLastPathComponent().path
             try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-            let draft = place + ".part"
+            let draft = localPath + ".part"
             guard FileManager.default.createFile(atPath: draft, contents: nil),
                 let output = FileHandle(forWritingAtPath: draft)
             else { throw UserError("\(draft): cannot be written") }
             let matchesDigest = try copy(file, from: input, to: output)
             try output.synchronize()
             try output.close()
-            guard matchesDigest, rename(draft, place) == 0 else {
+            guard matchesDigest, rename(draft, localPath) == 0 else {
                 tryOrLog { try FileManager.default.removeItem(atPath: draft) }
                 throw Self.wrongFileError(file)
             }

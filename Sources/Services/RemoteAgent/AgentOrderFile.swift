@@ -20,8 +20,8 @@ package struct AgentOrderFile {
     }
 
     /// Decodes the signed order.
-    package func order() throws -> Order {
-        do { return try text.read(Order.self) } catch { throw UserError("\(path): \(error)") }
+    package func order() throws -> AgentOrder {
+        do { return try text.read(AgentOrder.self) } catch { throw UserError("\(path): \(error)") }
     }
 
     /// Writes the order back to its file, with its current signatures.

@@ -8,13 +8,13 @@ import Support
 /// its meaning.
 struct AgentState: Codable {
     /// An order (a signed instruction for the agent) that the agent has accepted and not yet finished.
-    struct OrderInProgress: Codable {
+    struct ActiveAgentOrder: Codable {
         /// The name of the order's file.
         var name: String
-        var order: Order
+        var order: AgentOrder
         /// Which run was the last one before this order started. A later difference shows that the order has started or
         /// resumed a run.
-        var runBefore: LastRunIDAndSessionCount?
+        var runBefore: LastRunMarker?
         /// True if the run halted only because the agent had to exit. Only older Evenkeel versions set this field.
         var isInterrupted: Bool?
 
@@ -38,11 +38,11 @@ struct AgentState: Codable {
     var stopOrderDigests: Set<String>?
     /// The last revocation of a standing order (a signed order for recurring maintenance). Cleared when the agent
     /// accepts a new standing order.
-    var revocation: SiteReport.Revocation?
+    var revocation: SiteReport.AgentOrderRevocation?
     /// The number of the last report.
     var reportNumber = 0
     /// The digests of the last report's content.
-    var lastReportDigests: LastAgentReportHashes?
+    var lastReportDigests: LastReportHashes?
     /// What the agent knew about its cluster at the last poll for orders.
     var cluster: AgentClusterInfo?
     /// The reason why the scheduled maintenance failed at the last poll.
@@ -52,19 +52,19 @@ struct AgentState: Codable {
     var latestSeenTime = Instant(milliseconds: 0)
     /// The digests of orders that were rejected permanently.
     var rejectedDigests: Set<String> = []
-    var work: OrderInProgress?
+    var work: ActiveAgentOrder?
     /// The orders that were rejected or have failed since the last report.
-    var failures: [SiteReport.OrderFailure]?
+    var failures: [SiteReport.AgentOrderFailure]?
     /// The findings of `evenkeel doctor`, if an order requested them since the last report.
     var findings: [String]?
     /// Orders that need more signatures.
-    var unsigned: [SiteReport.OrderFailure]?
+    var unsigned: [SiteReport.AgentOrderFailure]?
     /// The reason why the orders could not be fetched at the last poll.
     var fetchError: String?
     /// True if the next report must include a snapshot, for example because a run could not start.
     var needsSnapshot: Bool?
     /// The last halted run for which the agent has tried to take a cluster snapshot.
-    var lastSnapshotRun: LastRunIDAndSessionCount?
+    var lastSnapshotRun: LastRunMarker?
 
     static func read(from file: String) throws -> AgentState {
         guard let data = FileManager.default.contents(atPath: file) else {
@@ -92,7 +92,7 @@ struct AgentState: Codable {
     }
 
     mutating func addFailure(_ name: String, _ reason: String) {
-        failures = (failures ?? []) + [SiteReport.OrderFailure(order: name, reason: reason)]
+        failures = (failures ?? []) + [SiteReport.AgentOrderFailure(order: name, reason: reason)]
     }
 
     private enum CodingKeys: String, CodingKey {
@@ -118,7 +118,7 @@ struct AgentState: Codable {
 extension AgentState {
     /// True if `order` has the same serial number as the last accepted order, but different content. This happens when
     /// two people create an order at the same time.
-    func hasSerialConflict(_ order: Order, _ text: SignedDocument) -> Bool {
+    func hasSerialConflict(_ order: AgentOrder, _ text: SignedDocument) -> Bool {
         guard let lastOrderDigest, order.serial == serial else { return false }
         return lastOrderDigest != text.digest
     }
@@ -127,14 +127,14 @@ extension AgentState {
     /// if another order has used its serial number. It never stops work that a newer order has started.
     ///
     /// - Parameter standing: the serial number of the active order for recurring maintenance. Nil if there is none.
-    func isPending(stop order: Order, _ text: SignedDocument, standing: Int?) -> Bool {
+    func isPending(stop order: AgentOrder, _ text: SignedDocument, standing: Int?) -> Bool {
         if stopOrderDigests?.contains(text.digest) == true { return false }
         if order.serial > serial { return true }
         return (order.action == .revoke ? standing : lastStartSerial).map { order.serial >= $0 } ?? false
     }
 
     /// Marks the order as used, so that it cannot be replayed.
-    mutating func markAccepted(_ order: Order, _ text: SignedDocument) {
+    mutating func markAccepted(_ order: AgentOrder, _ text: SignedDocument) {
         if order.serial > serial { (serial, lastOrderDigest) = (order.serial, text.digest) }
         if order.action.startsWork { lastStartSerial = order.serial }
         if order.action.isStopOrder { stopOrderDigests?.insert(text.digest) }
@@ -143,7 +143,7 @@ extension AgentState {
 
 /// The ID of the last run, and the number of processes that have worked on it. A changed number means that the run was
 /// resumed.
-struct LastRunIDAndSessionCount: Codable, Equatable {
+struct LastRunMarker: Codable, Equatable {
     var run: String
     var sessionCount: Int
 

@@ -122,7 +122,7 @@ struct HTTPOrderTransport: OrderTransport {
 
     /// The maximum size of a bundle that contains this order.
     private func maxBundleBytes(of text: Data) throws -> Int {
-        let files = try SignedDocument(fileContents: text).read(Order.self).allFiles
+        let files = try SignedDocument(fileContents: text).read(AgentOrder.self).allFiles
         // In a tar archive, each file also needs a header and padding. Some tar programs also end the archive with 10
         // kB of zeros.
         return files.reduce(text.count + (32 << 10)) { $0 + $1.bytes + 2 * TarHeader.size }

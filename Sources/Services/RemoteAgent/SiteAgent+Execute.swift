@@ -26,7 +26,7 @@ extension SiteAgent {
             if let bundle = verified.incoming.bundle {
                 let folder = filesFolder(order.serial)
                 try await bundle.fetch().unpack(
-                    files.map { ($0, AttachedPlaybook.unpackedPath(of: $0.path, in: folder)) }
+                    files.map { ($0, EmbeddedPlaybook.unpackedPath(of: $0.path, in: folder)) }
                 )
                 source.plan.playbook = try source.plan.playbook?.moved(to: folder)
                 if let playbook = source.plan.playbook {
@@ -71,7 +71,7 @@ extension SiteAgent {
     // MARK: Following
 
     /// - Returns: true if the agent's executable was replaced.
-    func execute(_ work: AgentState.OrderInProgress, _ record: inout AgentState) async throws -> Bool {
+    func execute(_ work: AgentState.ActiveAgentOrder, _ record: inout AgentState) async throws -> Bool {
         var result: AgentCommandRunner.CommandResult?
         switch work.order.action {
         case .run:
@@ -114,7 +114,7 @@ extension SiteAgent {
 
     /// Continues an order that the previous agent process was executing when it died. A run that a user has paused
     /// stays paused.
-    func resumeInterrupted(_ work: AgentState.OrderInProgress, _ record: inout AgentState) async throws {
+    func resumeInterrupted(_ work: AgentState.ActiveAgentOrder, _ record: inout AgentState) async throws {
         let now = try await status()
         let hasBegun = now?.marker != work.runBefore
         // Older agents set this flag when they paused a run in order to exit. Clear it, so that a later pause counts as

@@ -32,7 +32,7 @@ extension SiteAgent {
             record.needsSnapshot = nil
         }
         (report.failures, report.findings) = (record.failures ?? [], record.findings)
-        let digests = try LastAgentReportHashes(report)
+        let digests = try LastReportHashes(report)
         if !isRepetition(digests, of: record.lastReportDigests) {
             if digests.historyDigest != record.lastReportDigests?.historyDigest { record.reportNumber += 1 }
             (report.number, record.lastReportDigests) = (record.reportNumber, digests)
@@ -46,7 +46,7 @@ extension SiteAgent {
         try await deliver(from: outbox)
     }
 
-    private func isRepetition(_ digests: LastAgentReportHashes, of last: LastAgentReportHashes?) -> Bool {
+    private func isRepetition(_ digests: LastReportHashes, of last: LastReportHashes?) -> Bool {
         guard settings.isRepository, let last, last.contentDigest == digests.contentDigest else { return false }
         return (.zero..<Self.commitInterval).contains(digests.at.since(last.at))
     }
@@ -70,7 +70,7 @@ extension SiteAgent {
         (report.standingOrderSerial, report.standingOrderExpiry) = (standing?.serial, standing?.until)
         report.revocation = record.revocation
         report.availability = try await availability()
-        let files = ScheduledMaintenanceStateFiles(in: program.stateFolder)
+        let files = MaintenanceStateFiles(in: program.stateFolder)
         let windows = tryOrLog { try files.readRecord() }
         report.maintenance = windows.map(MaintenanceStatusReport.init)
         report.maintenance?.failure = record.maintenanceFailure
@@ -87,7 +87,7 @@ extension SiteAgent {
     ///   maintenance window. The run's own status does not show such a pause.
     private static func runReport(
         _ status: AgentCommandRunner.RunStatusOutput,
-        pause: MaintenanceRecord.IdleRunPauseRequest?
+        pause: MaintenanceRecord.PendingPauseRequest?
     ) -> SiteReport.Run {
         var run = SiteReport.Run(
             run: status.run,
@@ -163,14 +163,14 @@ extension SiteAgent {
         guard watched.contains(where: FileManager.default.fileExists) else { return nil }
         let arguments = ["report", "--last", "30d", "--output", "json"] + program.reportOptions
         let text = try await program.run(arguments).output
-        guard let report = tryOrLog({ try JSONDecoder().decode(PeriodReport.self, from: Data(text.utf8)) }) else {
+        guard let report = tryOrLog({ try JSONDecoder().decode(AvailabilityReport.self, from: Data(text.utf8)) }) else {
             return nil
         }
         var service = SiteReport.AvailabilitySummary(
             at: time.now,
             availability: report.totals.availability,
             objectives: report.objectives.map {
-                SiteReport.ObjectiveResult(target: $0.target, availability: $0.availability, isMet: $0.isMet)
+                SiteReport.SLOResult(target: $0.target, availability: $0.availability, isMet: $0.isMet)
             }
         )
         service.coverage = report.totals.coverage

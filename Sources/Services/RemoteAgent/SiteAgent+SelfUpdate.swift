@@ -33,13 +33,13 @@ extension SiteAgent {
     /// during the test, so no rollback is needed.
     ///
     /// - Throws: `UserError` if the test fails and the old executable stays in use.
-    func selfUpdate(by file: AgentOrderAttachment, of order: Order, _ record: inout AgentState) async throws {
+    func selfUpdate(by file: AgentOrderAttachment, of order: AgentOrder, _ record: inout AgentState) async throws {
         let program = self.program
         // The new executable is already selected: an earlier agent process made the switch, and was killed before it
         // finished the order.
         if program.selfUpdate.selectedDigest == file.sha256 { return }
         let path = program.executablePath(of: file.sha256)
-        let limit = Duration.seconds(order.trialSeconds ?? Order.defaultTrialSeconds)
+        let limit = Duration.seconds(order.trialSeconds ?? AgentOrder.defaultTrialSeconds)
         let before = record.reportNumber
         do {
             try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: path)

@@ -30,7 +30,7 @@ extension SiteAgent {
     }
 
     /// Makes the newly accepted order for recurring maintenance the active one, in place of the previous order.
-    func activate(standing order: Order) throws {
+    func activate(standing order: AgentOrder) throws {
         let draft = pendingStandingOrderFile(order.serial)
         // If the file of the pending order is missing, the order has already been activated.
         guard let text = FileManager.default.contents(atPath: draft) else { return }
@@ -40,34 +40,34 @@ extension SiteAgent {
 
     /// Revokes the standing order (the order for recurring maintenance). Saves the agent's state first, so that reports
     /// show the revocation even after a crash.
-    func revokeStandingOrder(by order: Order, _ record: inout AgentState) throws {
+    func revokeStandingOrder(by order: AgentOrder, _ record: inout AgentState) throws {
         guard FileManager.default.fileExists(atPath: standingOrderFile) else { return }
         record.revocation = standingSerial.map {
-            SiteReport.Revocation(standingOrderSerial: $0, revokeOrderSerial: order.serial)
+            SiteReport.AgentOrderRevocation(standingOrderSerial: $0, revokeOrderSerial: order.serial)
         }
         try record.write(to: recordFile)
         try FileManager.default.removeItem(atPath: standingOrderFile)
     }
 
     /// The last accepted order for recurring maintenance. Nil if it was revoked. An expired order is still returned.
-    var standingOrder: Order? { tryOrLog { try readStandingOrder()?.order } }
+    var standingOrder: AgentOrder? { tryOrLog { try readStandingOrder()?.order } }
     var standingSerial: Int? { standingOrder?.serial }
 
-    private func readStandingOrder() throws -> (text: SignedDocument, order: Order)? {
+    private func readStandingOrder() throws -> (text: SignedDocument, order: AgentOrder)? {
         guard let file = FileManager.default.contents(atPath: standingOrderFile) else { return nil }
         let text = try SignedDocument(fileContents: file)
-        return (text, try text.read(Order.self))
+        return (text, try text.read(AgentOrder.self))
     }
 
     /// The maintenances of the order, each with its maintenance windows. If the site's own settings define windows, the
     /// order must not define any.
-    private func schedule(_ standing: ScheduledMaintenanceAgentOrder, order: Int) throws -> [ScheduledMaintenance] {
+    private func schedule(_ standing: RecurringAgentOrder, order: Int) throws -> [ScheduledMaintenance] {
         let entries = try standing.writePlaybooks(to: "\(folder)/standing")
-        let site = try maintenance.settings()
-        if !site.windows.isEmpty, let entry = entries.first(where: { !$0.windows.isEmpty }) {
+        let siteSettings = try maintenance.settings()
+        if !siteSettings.windows.isEmpty, let entry = entries.first(where: { !$0.windows.isEmpty }) {
             throw AgentOrderRejectedError("names windows for \(entry.name), and this site has its own: leave them out")
         }
-        return try site.schedule(entries, of: "its settings", order: order, from: time.now)
+        return try siteSettings.schedule(entries, of: "its settings", order: order, from: time.now)
     }
 
     /// The maintenances of the standing order (the order for recurring maintenance). Empty if the order has expired or
@@ -90,9 +90,9 @@ extension SiteAgent {
     /// Runs the scheduled maintenances that are due. Also needed after their order was revoked, because a run that the
     /// order started may be unfinished.
     func maintain(_ record: inout AgentState) async throws {
-        guard try standingSerial != nil || ScheduledMaintenanceStateFiles(in: program.stateFolder).readRecord() != nil
+        guard try standingSerial != nil || MaintenanceStateFiles(in: program.stateFolder).readRecord() != nil
         else { return }
-        let tool = SubprocessMaintenanceActions(program, maintenance) {
+        let tool = MaintenanceCommandRunner(program, maintenance) {
             [cannotFetchOrders = record.fetchError != nil] in
             let entries = try await standingEntries()
             if cannotFetchOrders, entries.contains(where: { $0.schedule.closing(after: time.now) != nil }) {

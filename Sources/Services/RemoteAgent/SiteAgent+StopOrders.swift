@@ -60,13 +60,15 @@ extension SiteAgent {
 
     /// The pause, abort and revoke orders among `files` that are valid, have enough signatures and are not yet
     /// executed.
-    func stopOrders(among files: [UnverifiedAgentOrder], _ record: AgentState) async -> [(order: Order, digest: String)]
-    {
-        var found: [(order: Order, digest: String)] = []
+    func stopOrders(
+        among files: [UnverifiedAgentOrder],
+        _ record: AgentState
+    ) async -> [(order: AgentOrder, digest: String)] {
+        var found: [(order: AgentOrder, digest: String)] = []
         for file in files {
             guard let text = tryOrLog({ try SignedDocument(fileContents: file.text) }),
                 let signers = await tryOrLog({ try await signers(of: text) }),
-                signers.count >= settings.approvals, let order = tryOrLog({ try text.read(Order.self) }),
+                signers.count >= settings.approvals, let order = tryOrLog({ try text.read(AgentOrder.self) }),
                 order.action.isStopOrder,
                 record.isPending(stop: order, text, standing: standingSerial),
                 tryOrLog({ try order.validate(validationContext(record)) }) != nil
@@ -96,7 +98,7 @@ extension SiteAgent {
     /// Executes the part of a pause, abort or revoke order that needs no cluster access. Safe to repeat.
     ///
     /// - Returns: true if the order took effect.
-    func stopWork(by order: Order, _ record: inout AgentState) async throws -> Bool {
+    func stopWork(by order: AgentOrder, _ record: inout AgentState) async throws -> Bool {
         guard order.action == .revoke else { return try await pause(by: order).failure == nil }
         try revokeStandingOrder(by: order, &record)
         // If the maintenance scheduler is executing the run, it notices the revocation within seconds and stops the
@@ -108,7 +110,7 @@ extension SiteAgent {
     }
 
     /// - Parameter waits: if true, returns only after the run has halted.
-    func pause(by order: Order, waits: Bool = false) async throws -> AgentCommandRunner.CommandResult {
+    func pause(by order: AgentOrder, waits: Bool = false) async throws -> AgentCommandRunner.CommandResult {
         let requester = "order \(order.serial)"
         var result = try await program.run(
             ["pause", "--by", requester] + (waits ? ["--wait"] : []) + program.stateOptions
@@ -120,7 +122,7 @@ extension SiteAgent {
         guard standingSerial != nil else { return result }
         // No run is active, but the maintenance scheduler may be about to start one. Leave a pause request for the
         // scheduler.
-        try ScheduledMaintenanceStateFiles(in: program.stateFolder).requestPause(by: requester)
+        try MaintenanceStateFiles(in: program.stateFolder).requestPause(by: requester)
         result.failure =
             "no run was at work, so only a window that is open now is skipped: to end the standing order, revoke it"
         return result

@@ -7,7 +7,7 @@ import Support
 struct VerifiedAgentOrder {
     var incoming: UnverifiedAgentOrder
     var text: SignedDocument
-    var order: Order
+    var order: AgentOrder
     var signers: [String]
 
     /// One line for the log.
@@ -41,7 +41,7 @@ extension SiteAgent {
                         "0 of \(settings.approvals) people have signed it\(AgentOrderSignatures.unknownSignersHint(of: text))"
                     )
                 }
-                let order = try text.read(Order.self)
+                let order = try text.read(AgentOrder.self)
                 guard try isUnprocessed(order, text, record) else { continue }
                 if signers.count >= settings.approvals {
                     verified.append(VerifiedAgentOrder(incoming: file, text: text, order: order, signers: signers))
@@ -55,7 +55,7 @@ extension SiteAgent {
         return verified.sorted { $0.sortKey < $1.sortKey }
     }
 
-    private func isUnprocessed(_ order: Order, _ text: SignedDocument, _ record: AgentState) throws -> Bool {
+    private func isUnprocessed(_ order: AgentOrder, _ text: SignedDocument, _ record: AgentState) throws -> Bool {
         if order.action.isStopOrder { return record.isPending(stop: order, text, standing: standingSerial) }
         if record.hasSerialConflict(order, text) { throw AgentOrderRejectedError(usedSerial: order.serial) }
         return order.serial > record.serial
@@ -74,7 +74,7 @@ extension SiteAgent {
         let hint = AgentOrderSignatures.patternSignerHint(about: signers)
         let reason = "\(signers.count) of \(settings.approvals) people have signed it\(hint)"
         note("evenkeel: \(file.name): waits: \(reason)")
-        record.unsigned?.append(SiteReport.OrderFailure(order: file.name, reason: reason))
+        record.unsigned?.append(SiteReport.AgentOrderFailure(order: file.name, reason: reason))
     }
 
     /// Logs and reports the rejection. The order is checked again later only if the rejection is temporary.

@@ -92,7 +92,7 @@ package struct SiteAgent: Sendable {
         // The order is marked as used before it runs, so that it cannot be replayed after a failure.
         record.markAccepted(order, verified.text)
         record.latestSeenTime = max(record.latestSeenTime, time.now)
-        let work = AgentState.OrderInProgress(name: name, order: order, runBefore: try await status()?.marker)
+        let work = AgentState.ActiveAgentOrder(name: name, order: order, runBefore: try await status()?.marker)
         record.work = work
         try record.write(to: recordFile)
         let isUpdated = try await execute(work, &record)
@@ -105,7 +105,9 @@ package struct SiteAgent: Sendable {
     private func processWithoutCluster(_ verified: VerifiedAgentOrder, _ record: inout AgentState) async throws -> Bool
     {
         if verified.order.action.isStopOrder { _ = try await stopWork(by: verified.order, &record) }
-        record.unsigned?.append(SiteReport.OrderFailure(order: verified.incoming.name, reason: "the cluster is away"))
+        record.unsigned?.append(
+            SiteReport.AgentOrderFailure(order: verified.incoming.name, reason: "the cluster is away")
+        )
         return false
     }
 
@@ -178,8 +180,8 @@ package struct SiteAgent: Sendable {
         try await sendReport(&record)
     }
 
-    func validationContext(_ record: AgentState) -> Order.ValidationContext {
-        Order.ValidationContext(
+    func validationContext(_ record: AgentState) -> AgentOrder.ValidationContext {
+        AgentOrder.ValidationContext(
             lastSerial: record.serial,
             cluster: cluster.identity,
             now: time.now,

@@ -2,7 +2,7 @@ package import ClusterModel
 
 /// The status report that the agent sends from a closed site (a site that accepts no connections from outside).
 package struct SiteReport: Hashable, Sendable, Codable {
-    package struct OrderFailure: Hashable, Sendable, Codable {
+    package struct AgentOrderFailure: Hashable, Sendable, Codable {
         package var order: String
         package var reason: String
 
@@ -29,7 +29,7 @@ package struct SiteReport: Hashable, Sendable, Codable {
         }
     }
 
-    package struct Revocation: Hashable, Sendable, Codable {
+    package struct AgentOrderRevocation: Hashable, Sendable, Codable {
         package var standingOrderSerial: Int
         package var revokeOrderSerial: Int
 
@@ -44,18 +44,18 @@ package struct SiteReport: Hashable, Sendable, Codable {
         package var at: Instant
         /// The availability of all workloads together, from 0 to 1. Nil if nothing was observed.
         package var availability: Double?
-        package var objectives: [ObjectiveResult]
+        package var objectives: [SLOResult]
         /// The fraction of the reported period in which availability was measured, from 0 to 1. Nil in reports of older
         /// versions.
         package var coverage: Double?
 
-        package init(at: Instant, availability: Double?, objectives: [ObjectiveResult]) {
+        package init(at: Instant, availability: Double?, objectives: [SLOResult]) {
             (self.at, self.availability, self.objectives) = (at, availability, objectives)
         }
     }
 
     /// The result of one availability objective. Workload names stay at the site.
-    package struct ObjectiveResult: Hashable, Sendable, Codable {
+    package struct SLOResult: Hashable, Sendable, Codable {
         package var target: Double
         package var availability: Double?
         /// Whether the availability objective is met. Nil if there are no measurements.
@@ -89,7 +89,7 @@ package struct SiteReport: Hashable, Sendable, Codable {
     /// When the order for recurring maintenance expires or has expired. Nil if it never expires.
     package var standingOrderExpiry: Instant?
     /// Set if the last order for recurring maintenance was revoked.
-    package var revocation: Revocation?
+    package var revocation: AgentOrderRevocation?
     /// Nil if the site has never run a scheduled maintenance.
     package var maintenance: MaintenanceStatusReport?
     /// When the agent's client certificate expires. Nil if it has none.
@@ -99,11 +99,11 @@ package struct SiteReport: Hashable, Sendable, Codable {
     package var run: Run?
     package var availability: AvailabilitySummary?
     /// The rejected and failed orders since the previous report.
-    package var failures: [OrderFailure] = []
+    package var failures: [AgentOrderFailure] = []
     /// Information that needs no action.
     package var notes: [String]?
     /// Orders that need more signatures.
-    package var unsigned: [OrderFailure]?
+    package var unsigned: [AgentOrderFailure]?
     /// The reason why the agent cannot fetch orders now.
     package var fetchError: String?
     /// The number of findings for each check of `evenkeel doctor`. The names of the affected objects are left out.

@@ -5,19 +5,19 @@ import ClusterModel
 /// report.
 extension AvailabilityHistory {
     /// Returns a summary of each workload, sorted by downtime, the longest first.
-    func workloads(in window: Interval) -> [SingleRunReport.Workload] {
+    func workloads(in window: TimeRange) -> [SingleRunReport.Workload] {
         relevantWorkloads(in: window).map { summary(of: $0, in: window) }.enumerated().sorted { left, right in
             (-left.element.secondsDown, -left.element.secondsBelowBudget, left.offset)
                 < (-right.element.secondsDown, -right.element.secondsBelowBudget, right.offset)
         }.map(\.element)
     }
 
-    func outages(in window: Interval) -> [Outage] {
+    func outages(in window: TimeRange) -> [Outage] {
         relevantWorkloads(in: window).flatMap { workloads[$0]?.outages(in: window) ?? [] }
     }
 
     /// Sums the full length of the outages and PDB violations that had already begun at `instant`.
-    func preexistingDowntime(since instant: Instant, in window: Interval) -> SingleRunReport.PreexistingDowntime {
+    func preexistingDowntime(since instant: Instant, in window: TimeRange) -> SingleRunReport.PreexistingDowntime {
         var before = SingleRunReport.PreexistingDowntime(workloads: [], secondsBelowBudget: 0, secondsDown: 0)
         var down: [(length: Double, workload: String)] = []
         for id in relevantWorkloads(in: window) {
@@ -34,20 +34,20 @@ extension AvailabilityHistory {
 
     /// Returns the workloads that belong in the run's report. A workload is omitted if only `evenkeel watch` has
     /// recorded it, and it did not exist during `window`.
-    private func relevantWorkloads(in window: Interval) -> [WorkloadID] {
+    private func relevantWorkloads(in window: TimeRange) -> [WorkloadID] {
         knownWorkloads.filter { id in
             let isSeen = workloads[id].map { runs[0].workloads[id] != nil || $0.isPresent(in: window) } ?? false
             return isSeen || !budgets(of: id, in: window).isEmpty
         }
     }
 
-    private func budgets(of id: WorkloadID, in window: Interval) -> [(id: BudgetID, timeline: HealthTimeline)] {
+    private func budgets(of id: WorkloadID, in window: TimeRange) -> [(id: BudgetID, timeline: HealthTimeline)] {
         budgetsByWorkload[id, default: []].compactMap { budget in budgets[budget].map { (budget, $0) } }.filter {
             runs[0].budgets[$0.0] != nil || $0.1.isPresent(in: window)
         }
     }
 
-    private func summary(of id: WorkloadID, in window: Interval) -> SingleRunReport.Workload {
+    private func summary(of id: WorkloadID, in window: TimeRange) -> SingleRunReport.Workload {
         let kept = budgets(of: id, in: window)
         let observedTimelines = kept.map(\.timeline) + [workloads[id]].compactMap(\.self)
         let outages = workloads[id]?.outages(in: window) ?? []
@@ -68,5 +68,5 @@ extension AvailabilityHistory {
 
 extension HealthTimeline {
     /// True if the object was observed in the window and had desired pods then.
-    fileprivate func isPresent(in window: Interval) -> Bool { !observed(in: window).isEmpty && isWanted(in: window) }
+    fileprivate func isPresent(in window: TimeRange) -> Bool { !observed(in: window).isEmpty && isWanted(in: window) }
 }

@@ -148,8 +148,8 @@ private struct PodOutcomePredictor {
             return "within \(cluster.wording.limit) \(budget.id)"
         }
         if allowed > 0 { return "within budget \(budget.id), which allows \(allowed) now" }
-        if let keeper = budget.managingOperator {
-            return "budget \(budget.id) belongs to \(keeper.name), which \(keeper.actionText)"
+        if let managingOperator = budget.managingOperator {
+            return "budget \(budget.id) belongs to \(managingOperator.name), which \(managingOperator.actionText)"
         }
         if pod.ready { return "once budget \(budget.id) allows it" }
         return "is not ready: budget \(budget.id) lets such a \(cluster.wording.pod) go"

@@ -7,8 +7,8 @@ package import Rollout
 package struct NodeGanttBars: Sendable {
     /// One maintenance phase of a node. If the phase is unfinished, its bar ends at the time passed to `bars(at:)`.
     package struct Bar: Hashable, Sendable {
-        package var part: PeriodReport.PhaseSpan.MaintenancePhase
-        package var interval: Interval
+        package var part: AvailabilityReport.MaintenancePhaseInterval.MaintenancePhase
+        package var interval: TimeRange
     }
 
     private var timelines: NodeTimelines

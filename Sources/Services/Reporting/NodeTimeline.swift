@@ -4,18 +4,18 @@ import Rollout
 
 /// The maintenance phases of one node, reconstructed from the events of a run.
 struct NodeTimeline {
-    typealias Part = PeriodReport.PhaseSpan.MaintenancePhase
+    typealias Part = AvailabilityReport.MaintenancePhaseInterval.MaintenancePhase
 
     /// One execution of a playbook step, including its retries.
     struct StepTiming {
         var step: Int
-        var report: StepReport
-        var interval: Interval
+        var report: PlaybookStepResult
+        var interval: TimeRange
     }
 
     /// A period in which the node was out of service.
     struct OutOfServicePeriod {
-        var interval: Interval
+        var interval: TimeRange
         var failed = false
         /// True if the node was uncordoned, or has left the cluster permanently.
         var isOver = true
@@ -27,7 +27,7 @@ struct NodeTimeline {
     private(set) var outOfService = Duration.zero
     private var durations: [Part: Duration] = [:]
     private var steps: [Int: SingleRunReport.Step] = [:]
-    private(set) var spans: [(part: Part, interval: Interval)] = []
+    private(set) var spans: [(part: Part, interval: TimeRange)] = []
     private(set) var outOfServicePeriods: [OutOfServicePeriod] = []
     private(set) var stepTimes: [StepTiming] = []
 
@@ -139,9 +139,9 @@ struct NodeTimeline {
     /// failed. Any other failed node becomes `pending`.
     mutating func resume() { if state == .failed { state = cordonedAt == nil ? .pending : failedIn } }
 
-    mutating func add(_ report: StepReport, as step: Int, at instant: Instant) {
+    mutating func add(_ report: PlaybookStepResult, as step: Int, at instant: Instant) {
         stepTimes.append(
-            StepTiming(step: step, report: report, interval: Interval(from: stepSince ?? instant, to: instant))
+            StepTiming(step: step, report: report, interval: TimeRange(from: stepSince ?? instant, to: instant))
         )
         stepSince = instant
         if part?.kind == .reboot { enter(.service, state, at: instant) }
@@ -167,7 +167,7 @@ struct NodeTimeline {
         if let since = cordonedAt {
             outOfService += instant.since(since)
             outOfServicePeriods.append(
-                OutOfServicePeriod(interval: Interval(from: since, to: instant), failed: hasFailed, isOver: isOver)
+                OutOfServicePeriod(interval: TimeRange(from: since, to: instant), failed: hasFailed, isOver: isOver)
             )
         }
         cordonedAt = nil
@@ -178,7 +178,7 @@ struct NodeTimeline {
     mutating func closeRecovery(at instant: Instant) {
         guard let since = recoveringSince else { return }
         recoveringSince = nil
-        add(.recovery, Interval(from: since, to: instant))
+        add(.recovery, TimeRange(from: since, to: instant))
     }
 
     private func length(_ part: Part) -> Double { durations[part, default: .zero].seconds }
@@ -209,11 +209,11 @@ struct NodeTimeline {
 
     private mutating func closePart(at instant: Instant) {
         guard let part else { return }
-        add(part.kind, Interval(from: part.since, to: instant))
+        add(part.kind, TimeRange(from: part.since, to: instant))
         self.part = nil
     }
 
-    private mutating func add(_ kind: Part, _ interval: Interval) {
+    private mutating func add(_ kind: Part, _ interval: TimeRange) {
         durations[kind, default: .zero] += interval.duration
         if !interval.isEmpty { spans.append((kind, interval)) }
     }

@@ -58,7 +58,7 @@ struct NodeTimelines {
         case .waveAdmitted(let wave, _):
             currentWave = wave
             updateNodes(of: wave) { $0.admit(to: wave) }
-        case .joined(let node, _): startEarly(node)
+        case .startedEarly(let node, _): startEarly(node)
         case .replanned(_, let waves): renumber(waves)
         case .waveFinished(let wave):
             wavesDone = wave
@@ -72,9 +72,9 @@ struct NodeTimelines {
         case .podStarted(let node, _): updateNode(node) { $0.awaitsFirstPod = false }
         case .verified(let node): updateNode(node) { $0.verified(at: instant) }
         case .uncordoned(let node): updateNode(node) { $0.uncordon(at: instant) }
-        case .foundOpen(let node): updateNode(node) { $0.markFoundUncordoned() }
+        case .foundUncordoned(let node): updateNode(node) { $0.markFoundUncordoned() }
         case .recovered(let node): updateNode(node) { $0.recover(at: instant) }
-        case .left(let node, _): updateNode(node) { if $0.state == .returning { $0.uncordon(at: instant) } }
+        case .leftCordoned(let node, _): updateNode(node) { if $0.state == .returning { $0.uncordon(at: instant) } }
         case .retired(let node) where awaitsUncordon: updateNode(node) { $0.endWork(at: instant, as: .returned) }
         case .retired(let node), .deleted(let node): updateNode(node) { $0.retire(at: instant) }
         case .nodeFailed(let node, let phase, _): updateNode(node) { $0.fail(in: phase) }

@@ -7,13 +7,13 @@ import Rollout
 package struct RunReportBuilder: Sendable {
     private let entry: AvailabilityHistory.RunEntry
     private let watch: RecordedClusterHealth
-    private let probes: [ProbeRecord]
+    private let probes: [ProbeMeasurements]
     private let now: Instant
 
     package init(
         _ entry: AvailabilityHistory.RunEntry,
         watch: RecordedClusterHealth = RecordedClusterHealth(),
-        probes: [ProbeRecord] = [],
+        probes: [ProbeMeasurements] = [],
         now: Instant
     ) {
         (self.entry, self.watch, self.probes, self.now) = (entry, watch, probes, now)
@@ -36,7 +36,7 @@ package struct RunReportBuilder: Sendable {
     /// Builds a period report that covers exactly this run.
     ///
     /// - Parameter zone: the time zone in which times are shown.
-    package func period(in zone: TimeZone) -> PeriodReport {
+    package func period(in zone: TimeZone) -> AvailabilityReport {
         AvailabilityHistory(cluster: entry.run.cluster, watch: watch, probes: probes, runs: [entry], now: now)
             .showing(onlyRun: entry.run.id)
             .report(on: ReportPeriod(entry.interval(now: now), name: entry.run.id, zone: zone))

@@ -4,7 +4,7 @@ import Rollout
 
 /// The time interval of a run, and the run's state at the end of it.
 struct RunTimeSpan {
-    var interval: Interval
+    var interval: TimeRange
     var state = SingleRunReport.Run.State.running
     var reason: String?
     /// The start times of the pauses, in which no process executed the run. A pause lasts until the next health sample.
@@ -19,11 +19,11 @@ struct RunTimeSpan {
     /// - Parameter isActive: false if no process is executing the run. An unfinished run then ends with its last entry.
     init(of run: RunRecord, events: [RecordedEvent], samples: [RunHealthSample], now: Instant, isActive: Bool = true) {
         let start = min(run.startedAt, events.first?.at ?? run.startedAt)
-        interval = Interval(from: start, to: max(start, now))
+        interval = TimeRange(from: start, to: max(start, now))
         var lastSeen = start
         var followsTakeUp = false
         for entry in events {
-            let isTakenUp = if case .takenUp = entry.event { true } else { false }
+            let isTakenUp = if case .sessionStarted = entry.event { true } else { false }
             // A process that resumes the run records two events: `takenUp`, and then `resumed`. Count only one pause
             // for both events.
             if isTakenUp || entry.event == .resumed && !followsTakeUp {
@@ -49,18 +49,18 @@ struct RunTimeSpan {
 
     /// Converts the health samples of one object to timeline entries. Adds an "unobserved" entry for each pause, in
     /// which no process executed the run.
-    private func steps(_ samples: [RunHealthSample]) -> [HealthTimeline.Step] {
+    private func steps(_ samples: [RunHealthSample]) -> [HealthTimeline.DataPoint] {
         let seen = samples.map {
-            HealthTimeline.Step(at: $0.at, healthy: $0.healthy, wanted: $0.wanted, observed: $0.observed)
+            HealthTimeline.DataPoint(at: $0.at, healthy: $0.healthy, wanted: $0.wanted, observed: $0.observed)
         }
         guard let first = seen.map(\.at).min() else { return [] }
         let gaps = pauses.filter { first <= $0 } + (first == firstLocalSampleAt ? [interval.start] : [])
-        return seen + gaps.map { HealthTimeline.Step(at: $0, healthy: 0, wanted: 0, observed: false) }
+        return seen + gaps.map { HealthTimeline.DataPoint(at: $0, healthy: 0, wanted: 0, observed: false) }
     }
 
     /// Builds the health timeline of one object. The time after the run's end is unobserved.
     func timeline(_ samples: [RunHealthSample]) -> HealthTimeline {
-        let end = HealthTimeline.Step(at: interval.end, healthy: 0, wanted: 0, observed: false)
+        let end = HealthTimeline.DataPoint(at: interval.end, healthy: 0, wanted: 0, observed: false)
         return HealthTimeline(steps(samples).filter { $0.at < interval.end } + [end])
     }
 

@@ -19,7 +19,7 @@ extension SingleRunReport {
         events: [RecordedEvent],
         samples: [RunHealthSample],
         watch: RecordedClusterHealth = RecordedClusterHealth(),
-        probes: [ProbeRecord] = [],
+        probes: [ProbeMeasurements] = [],
         now: Instant,
         isActive: Bool = true
     ) {
@@ -36,7 +36,7 @@ extension SingleRunReport {
         self.probes = probes.sorted { $0.id < $1.id }.map { record in
             let ready = history.workloads.first { "\($0.key.namespace)/\($0.key.name)" == record.id.workload }
                 .map { AvailabilityTotals(own: $0.value, window: time, maintenance: maintenance) }
-            return PeriodReport.Probe(record, in: time, maintenance: maintenance, ready: ready)
+            return AvailabilityReport.Probe(record, in: time, maintenance: maintenance, ready: ready)
         }
         workloads = history.workloads(in: time)
         let firstCordon = events.first { if case .cordoned = $0.event { true } else { false } }?.at
@@ -44,12 +44,12 @@ extension SingleRunReport {
         leftOut = SkippedNodeEntry.all(of: plan, events)
         nodesNotReady = history.runs[0].nodesNotReady(about: .everything) ?? []
         nodesUnproven = timelines.unprovenNodes ?? []
-        notices = ScriptReportMessage.all(in: events)
+        notices = ScriptNotice.all(in: events)
         evictions = Self.evictions(events)
         refusals = events.count { if case .evictionRefused = $0.event { true } else { false } }
-        mttr = OutageMeanTimes.toRepair(history.outages(in: time))?.seconds
+        mttr = ReliabilityMetrics.toRepair(history.outages(in: time))?.seconds
         movesPerPod = window.state == .finished ? Self.movesPerPod(plan, evictions) : nil
-        nodeMeanTimeOut = OutageMeanTimes.mean(timelines.filter(\.wasCordoned).map(\.outOfService))?.seconds
+        nodeMeanTimeOut = ReliabilityMetrics.mean(timelines.filter(\.wasCordoned).map(\.outOfService))?.seconds
         rebalance = events.lazy.compactMap { if case .rebalanced(let sum) = $0.event { sum } else { nil } }.first
         totals = Totals(
             nodes: nodes.count,

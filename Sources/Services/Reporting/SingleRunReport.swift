@@ -18,7 +18,7 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
     /// The nodes that are back in service, but have not yet shown that they can start a pod.
     package var nodesUnproven: [String]
     /// The lines that playbook steps wrote for the report.
-    package var notices: [ScriptReportMessage]
+    package var notices: [ScriptNotice]
     /// The number of pods whose eviction or deletion the API server accepted.
     package var evictions: Int
     /// The number of eviction requests that the API server refused temporarily.
@@ -38,7 +38,7 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
     /// The outages and PDB violations that had already begun when the first node was cordoned.
     package var before: PreexistingDowntime
     /// The results of external probes, sorted by workload and name.
-    package var probes: [PeriodReport.Probe]
+    package var probes: [AvailabilityReport.Probe]
 
     package struct Run: Hashable, Sendable, Codable {
         package enum State: String, Hashable, Sendable, Codable, CaseIterable {
@@ -93,7 +93,7 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
     package struct Step: Hashable, Sendable, Codable {
         package var name: String
         /// The outcome of the step's last execution.
-        package var outcome: StepReport.Outcome
+        package var outcome: PlaybookStepResult.Outcome
         /// The total number of attempts over all executions of the step.
         package var attempts: Int
         /// The total duration of all executions of the step.

@@ -24,7 +24,7 @@ extension SkippedNodeEntry {
         for entry in events {
             switch entry.event {
             case .skipped(let node, let reason, let code):
-                skipped[node] = (code ?? SkipCode(legacyReason: reason)).leavesNothingToDo ? nil : reason
+                skipped[node] = (code ?? SkipReasonCode(legacyReason: reason)).leavesNothingToDo ? nil : reason
             case .verified(let node): skipped[node] = nil
             default: continue
             }
@@ -38,7 +38,7 @@ extension SkippedNodeEntry {
 
 extension [SkippedNodeEntry] {
     /// A text that names all skipped nodes, and gives the reasons for the first few. Nil if no node was skipped.
-    package var words: String? {
+    package var summaryText: String? {
         if isEmpty { return nil }
         let maxReasons = 5
         let first = prefix(maxReasons).map { "\($0.node) (\($0.reason))" }.joined(separator: "; ")

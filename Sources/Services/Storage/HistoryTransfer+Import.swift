@@ -41,7 +41,7 @@ extension HistoryTransfer {
     package static func `import`(
         _ lines: some Sequence<String>,
         journal: @autoclosure () throws -> SQLiteJournal,
-        observations: @autoclosure () throws -> ObservationDatabase,
+        observations: @autoclosure () throws -> HealthDatabase,
         check: (String?) throws -> Void = { _ in }
     ) async throws -> Counts {
         var reader = ExportParser()
@@ -58,10 +58,10 @@ extension HistoryTransfer {
     }
 
     private static func store(_ history: ExportParser, observationsIn db: Database) throws {
-        let merger = ObservationMerger(
-            existing: try ObservationDatabase.spans(db),
+        let merger = HealthObservationMerger(
+            existing: try HealthDatabase.spans(db),
             imported: history.spans.map {
-                Interval(from: Instant(milliseconds: $0.at ?? 0), to: Instant(milliseconds: $0.ended ?? 0))
+                TimeRange(from: Instant(milliseconds: $0.at ?? 0), to: Instant(milliseconds: $0.ended ?? 0))
             }
         )
         for span in history.spans {
@@ -95,14 +95,14 @@ extension HistoryTransfer {
     private static func store(
         _ imported: [ExportLine],
         of id: Int64,
-        _ merger: ObservationMerger,
+        _ merger: HealthObservationMerger,
         _ db: Database
     ) throws {
-        let steps = imported.compactMap { line -> HealthTimeline.Step? in
+        let steps = imported.compactMap { line -> HealthTimeline.DataPoint? in
             guard let at = line.at, let healthy = line.healthy, let wanted = line.wanted else { return nil }
-            return HealthTimeline.Step(at: Instant(milliseconds: at), healthy: healthy, wanted: wanted)
+            return HealthTimeline.DataPoint(at: Instant(milliseconds: at), healthy: healthy, wanted: wanted)
         }
-        let existing = merger.isEmpty ? [] : try ObservationDatabase.steps(of: id, db)
+        let existing = merger.isEmpty ? [] : try HealthDatabase.steps(of: id, db)
         let more = merger.extraRows(existing: HealthTimeline(existing), imported: HealthTimeline(steps))
         let insertion = try db.cachedStatement(sql: "INSERT OR IGNORE INTO observations VALUES (?, ?, ?, ?)")
         for step in steps + more {

@@ -19,10 +19,10 @@ extension HistoryTransfer {
                     line("probed", ["at": span[0], "ended": span[1], "healthy": span[2], "interval": span[3]])
                 )
             }
-            let looks = """
+            let resultCountsQuery = """
                 SELECT started, ended, good, failed, missed, latency FROM probe_looks WHERE session = ? ORDER BY started
                 """
-            for page in try Row.fetchAll(db, sql: looks, arguments: [id]) {
+            for page in try Row.fetchAll(db, sql: resultCountsQuery, arguments: [id]) {
                 try write(
                     line(
                         "looks",
@@ -80,7 +80,7 @@ extension HistoryTransfer {
             }
         }
         if let line = history.objectives, let at = line.at, let text = line.body {
-            try ObservationDatabase.insert(objectives: text, at: at, db)
+            try HealthDatabase.insert(objectives: text, at: at, db)
         }
         for line in history.labels {
             try db.execute(sql: "INSERT OR IGNORE INTO labels VALUES (?, ?)", arguments: [line.name, line.body])

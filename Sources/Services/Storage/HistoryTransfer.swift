@@ -23,7 +23,7 @@ package enum HistoryTransfer {
     /// - Parameter cluster: the cluster's identity, if known.
     package static func export(
         journal: SQLiteJournal?,
-        observations: ObservationDatabase?,
+        observations: HealthDatabase?,
         cluster: String? = nil,
         to write: @escaping @Sendable (String) throws -> Void
     ) async throws -> Counts {

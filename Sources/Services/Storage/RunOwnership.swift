@@ -85,7 +85,7 @@ extension RunOwnership {
 
 /// The sequence of periods in which different computers executed one run. For each period, has the range of journal
 /// entries that belongs to the run's history.
-struct RunOwnershipChain {
+struct RunOwnershipHistory {
     struct JournalEntryRange: Hashable {
         var key: String
         /// Entries up to this sequence number are skipped. They were copied from the computers that executed the run
@@ -104,19 +104,19 @@ struct RunOwnershipChain {
 
     /// Describes one period in which a computer executed the run. Has the time of the last entry, and whether that
     /// computer wrote any entry besides those copied at the takeover.
-    private struct OwnershipLastEntryInfo {
+    private struct LastJournalEntry {
         var last: Int64
         var hasOwn: Bool
     }
 
     init(of run: String, _ db: Database) throws {
         let terms = try RunOwnership.all(of: run, db)
-        var extents: [String: OwnershipLastEntryInfo] = [:]
+        var extents: [String: LastJournalEntry] = [:]
         for term in terms {
             let sql = "SELECT max(at), max(sequence) FROM events WHERE run = ?"
             let row = try Row.fetchOne(db, sql: sql, arguments: [term.key])
             let sequence: Int64 = row?[1] ?? 0
-            extents[term.id] = OwnershipLastEntryInfo(last: row?[0] ?? 0, hasOwn: sequence > term.adopted)
+            extents[term.id] = LastJournalEntry(last: row?[0] ?? 0, hasOwn: sequence > term.adopted)
         }
         let last = Self.last(of: terms, extents)
         lastOwnershipID = last?.id
@@ -128,7 +128,7 @@ struct RunOwnershipChain {
         }
     }
 
-    private static func last(of terms: [RunOwnership], _ extents: [String: OwnershipLastEntryInfo]) -> RunOwnership? {
+    private static func last(of terms: [RunOwnership], _ extents: [String: LastJournalEntry]) -> RunOwnership? {
         // Find the periods of execution that a later takeover has replaced. A takeover replaces the earlier period only
         // if the new computer has written entries of its own.
         let passed = Set(terms.filter { extents[$0.id]?.hasOwn == true }.compactMap(\.adoptedFrom))

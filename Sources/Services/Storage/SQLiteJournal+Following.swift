@@ -29,14 +29,14 @@ extension SQLiteJournal {
     package func follow(_ run: String, from position: inout JournalPosition) async throws -> JournalTail {
         let old = position
         let (tail, new) = try await read { [file] db in
-            let key = try RunOwnershipChain(of: run, db).parts.last?.key ?? run
+            let key = try RunOwnershipHistory(of: run, db).parts.last?.key ?? run
             var new = JournalPosition()
             new.key = key
             new.event =
                 try Int64.fetchOne(db, sql: "SELECT max(sequence) FROM events WHERE run = ?", arguments: [key]) ?? 0
             new.sample = try Int64.fetchOne(db, sql: "SELECT max(sequence) FROM samples") ?? 0
             if old.key != key {
-                let events = try Self.story(of: run, db, file)
+                let events = try Self.eventsOfAllOwnerships(of: run, db, file)
                 return (JournalTail(isFromStart: true, events: events, samples: try Self.lastSamples(of: run, db)), new)
             }
             let events = new.event > old.event ? try Self.events(under: key, behind: old.event, db, file) : []
@@ -75,7 +75,7 @@ extension SQLiteJournal {
             SELECT * FROM samples WHERE sequence IN
               (SELECT max(sequence) FROM samples WHERE run = ? GROUP BY kind, subject) ORDER BY sequence
             """
-        return try RunOwnershipChain(of: run, db).parts.flatMap { part in
+        return try RunOwnershipHistory(of: run, db).parts.flatMap { part in
             try Row.fetchAll(db, sql: sql, arguments: [part.key]).compactMap(HealthSampleRow.sample)
         }
     }

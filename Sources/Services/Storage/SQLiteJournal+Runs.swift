@@ -95,12 +95,13 @@ extension SQLiteJournal: RunJournal {
     package func events(of run: String) async throws -> [RecordedEvent] {
         if isReadOnly { return try await fullHistory(of: run) }
         return try await read { [file] db in
-            try Self.isOwn(run, db) ? Self.events(under: run, after: 0, db, file) : Self.story(of: run, db, file)
+            try Self.isOwn(run, db)
+                ? Self.events(under: run, after: 0, db, file) : Self.eventsOfAllOwnerships(of: run, db, file)
         }
     }
 
     package func fullHistory(of run: String) async throws -> [RecordedEvent] {
-        try await read { [file] db in try Self.story(of: run, db, file) }
+        try await read { [file] db in try Self.eventsOfAllOwnerships(of: run, db, file) }
     }
 
     package func samples(of run: String) async throws -> [RunHealthSample] { try await samples(of: run, named: nil) }
@@ -115,7 +116,7 @@ extension SQLiteJournal: RunJournal {
             let marks = names.map { $0.map { _ in "?" }.joined(separator: ", ") }
             let choice = marks.map { "AND kind = 'workload' AND subject IN (\($0))" } ?? ""
             let sql = "SELECT * FROM samples WHERE run = ? AND at <= ? \(choice) ORDER BY sequence"
-            let chain = try RunOwnershipChain(of: run, db)
+            let chain = try RunOwnershipHistory(of: run, db)
             return try (chain.sampleOnlyParts + chain.parts).flatMap { part in
                 let bounds: StatementArguments = [part.key, part.until ?? .max]
                 return try Row.fetchAll(db, sql: sql, arguments: bounds + StatementArguments(names ?? [])).map { row in
@@ -128,8 +129,8 @@ extension SQLiteJournal: RunJournal {
         }
     }
 
-    static func story(of run: String, _ db: Database, _ file: String) throws -> [RecordedEvent] {
-        try RunOwnershipChain(of: run, db).parts.flatMap { part in
+    static func eventsOfAllOwnerships(of run: String, _ db: Database, _ file: String) throws -> [RecordedEvent] {
+        try RunOwnershipHistory(of: run, db).parts.flatMap { part in
             let events = try events(under: part.key, after: part.after, db, file)
             return part.until.map { end in events.filter { $0.at.milliseconds <= end } } ?? events
         }

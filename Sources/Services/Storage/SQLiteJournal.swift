@@ -13,9 +13,9 @@ package final class SQLiteJournal: Sendable {
     package let file: String
     let database: any DatabaseWriter
     /// The reserved disk space. Nil if the journal is read-only.
-    private let reserve: JournalDiskSpaceReserveFile?
+    private let reserve: ReservedDiskSpace?
 
-    private init(file: String, database: any DatabaseWriter, reserve: JournalDiskSpaceReserveFile? = nil) {
+    private init(file: String, database: any DatabaseWriter, reserve: ReservedDiskSpace? = nil) {
         self.file = file
         self.database = database
         self.reserve = reserve
@@ -25,8 +25,8 @@ package final class SQLiteJournal: Sendable {
 
     /// Opens the file for writing. Creates the file and its folder if they are missing.
     package static func open(path: String) throws(HistoryError) -> SQLiteJournal {
-        try StateFile.prepare(path)
-        let reserve = JournalDiskSpaceReserveFile(for: path)
+        try PrivateDatabaseFile.prepare(path)
+        let reserve = ReservedDiskSpace(for: path)
         return try mappingErrors(path) {
             do {
                 return try open(path, reserve)
@@ -37,7 +37,7 @@ package final class SQLiteJournal: Sendable {
         }
     }
 
-    private static func open(_ path: String, _ reserve: JournalDiskSpaceReserveFile) throws -> SQLiteJournal {
+    private static func open(_ path: String, _ reserve: ReservedDiskSpace) throws -> SQLiteJournal {
         let pool = try DatabasePool(path: path, configuration: configuration())
         try pool.writeWithoutTransaction { db in
             try JournalSchema.check(db, file: path)
@@ -56,7 +56,7 @@ package final class SQLiteJournal: Sendable {
     ///
     /// A file of an older release is copied into memory and migrated there.
     package static func openForReading(path: String) throws(HistoryError) -> SQLiteJournal {
-        guard StateFile.exists(path) else { throw .noRuns(file: path) }
+        guard PrivateDatabaseFile.exists(path) else { throw .noRuns(file: path) }
         return try mappingErrors(path) {
             let queue = try ReadOnlySQLite.open(path, configuration())
             let isReady = try queue.read { db in

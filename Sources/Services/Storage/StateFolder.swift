@@ -3,7 +3,7 @@ import Support
 
 /// Identifies the cluster that recorded runs belong to. Has the cluster's name, and a unique ID that distinguishes
 /// clusters with the same name.
-package struct ClusterName: Sendable {
+package struct ClusterIdentity: Sendable {
     package var name: String
     /// The cluster's unique ID. Nil if the user may not read the ID, or if it was not requested.
     package var identity: String?
@@ -24,7 +24,7 @@ package enum StateFolder {
 
     /// Returns the journal file for manual drains. Manual drains are recorded apart from runs, because a manual drain
     /// cannot be resumed.
-    package static func drains(state: String?, cluster: ClusterName) throws -> String {
+    package static func drains(state: String?, cluster: ClusterIdentity) throws -> String {
         drains(beside: try file(state: state, cluster: cluster))
     }
 
@@ -33,7 +33,7 @@ package enum StateFolder {
     /// Returns the journal file for this cluster.
     ///
     /// - Throws: ``UserError`` if the given folder has the runs of another cluster.
-    package static func file(state: String?, cluster: ClusterName) throws -> String {
+    package static func file(state: String?, cluster: ClusterIdentity) throws -> String {
         if let state {
             try requireIdentity(cluster.identity, of: state)
             return "\(state)/\(journal)"
@@ -104,7 +104,7 @@ package enum StateFolder {
         let names = used.isEmpty ? all : used
         let known = names.joined(separator: ", ")
         if let cluster {
-            let path = try file(state: nil, cluster: ClusterName(cluster))
+            let path = try file(state: nil, cluster: ClusterIdentity(cluster))
             return try recorded(
                 in: folder(of: path),
                 "correct --cluster-name (\(known.isEmpty ? "there is none" : known))"

@@ -70,7 +70,7 @@ extension Contract {
                 try await write(.null)
                 try await write(true)
                 #expect(try await owner() == nil)
-                #expect(try await client.uncordon(node: name, owner: "run-1") == .foreign(owner: nil))
+                #expect(try await client.uncordon(node: name, owner: "run-1") == .cordonedByOther(owner: nil))
                 try await write(.null)
                 #expect(try await client.cordon(node: name, owner: "run-1") == .cordoned)
                 #expect(try await owner() == "run-1")
@@ -79,8 +79,8 @@ extension Contract {
 
         @Test func `a node found cordoned stays as it is`() async throws {
             try await withClient({ ManifestBuilder.node($0, unschedulable: true) }) { server, client, name in
-                #expect(try await client.cordon(node: name, owner: "run-1") == .foreign(owner: nil))
-                #expect(try await client.uncordon(node: name, owner: "run-1") == .foreign(owner: nil))
+                #expect(try await client.cordon(node: name, owner: "run-1") == .cordonedByOther(owner: nil))
+                #expect(try await client.uncordon(node: name, owner: "run-1") == .cordonedByOther(owner: nil))
                 let node = try await server.send("GET", "/api/v1/nodes/\(name)").json
                 #expect(node["spec", "unschedulable"] == true)
             }
@@ -156,7 +156,7 @@ extension Contract {
                 try await connected(server.config) { client in
                     try await server.protect(namespace, ["maxUnavailable": 0], allows: 0)
                     let spent = try await client.evict(pod: id, uid: pod.uid)
-                    guard case .budgetSpent(let message) = spent, message.contains("app") else {
+                    guard case .blockedByBudget(let message) = spent, message.contains("app") else {
                         Issue.record("\(spent)")
                         return
                     }

@@ -118,7 +118,7 @@ private struct WaveReplay {
     /// Deletes the pod while all nodes except its planned target are cordoned.
     ///
     /// - Returns: the node of the replacement pod.
-    mutating func carryOut(_ move: PlannedMove, of wave: Wave) -> String? {
+    mutating func carryOut(_ move: PlannedPodMove, of wave: Wave) -> String? {
         for (key, _) in cluster.objects(.node) { cordon(key.name, key.name != move.to) }
         let app = move.pod.name.split(separator: "-").prefix(2).joined(separator: "-")
         send("DELETE", "/api/v1/namespaces/\(move.pod.namespace)/pods/\(move.pod.name)", [:])

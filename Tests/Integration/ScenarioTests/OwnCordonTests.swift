@@ -10,7 +10,9 @@ struct OwnCordonTests {
     private static let waiver = Waiver.ownCordon(of: "w-1", by: kim, expires: Instant(milliseconds: 86_400_000))
     private static let policy = MaintenancePolicy(waivers: [waiver])
     private static let campaign = PlanRequest(purpose: .maintenance, nodeNames: ["w-1"])
-    private static let hold: FakeAPIJSONValue = [MaintenanceHold.annotation: "1970-01-03T00:00Z month-end run"]
+    private static let hold: FakeAPIJSONValue = [
+        MaintenanceHoldAnnotation.annotation: "1970-01-03T00:00Z month-end run"
+    ]
 
     private static func cordoned(by owner: String?) -> TestCluster {
         let annotations: FakeAPIJSONValue = FakeAPIJSONValue(

@@ -18,7 +18,7 @@ extension PlanCase {
 
     func maxOut(_ count: Int) -> PlanCase { requesting { $0.policy.maxOut = .count(count) } }
     func defaultBudget(_ budget: CountOrPercent?) -> PlanCase { requesting { $0.policy.defaultBudget = budget } }
-    func jobs(_ jobs: JobPolicy) -> PlanCase { requesting { $0.policy.jobs = jobs } }
+    func jobs(_ jobs: JobDrainPolicy) -> PlanCase { requesting { $0.policy.jobs = jobs } }
     func waitingForJobs() -> PlanCase { jobs(.wait(upTo: .seconds(1800))) }
 
     /// - Parameter day: the last day of the waiver. If nil, the waiver lasts one second.
@@ -72,7 +72,7 @@ extension PlanCase {
 }
 
 extension Plan {
-    var moves: [PlannedMove] { waves.flatMap(\.moves) }
+    var moves: [PlannedPodMove] { waves.flatMap(\.moves) }
 }
 
 // MARK: - Findings
@@ -154,7 +154,7 @@ extension PlanCase {
             let cluster = try outcome.situation.cluster()
             let moves = try places.sorted { $0.key < $1.key }.map { id, place in
                 let pod = try #require(cluster.pod(PodID(namespace: id.qualifier, name: id.name)))
-                return PlannedMove(pod: pod.id, from: pod.node ?? "", to: place)
+                return PlannedPodMove(pod: pod.id, from: pod.node ?? "", to: place)
             }
             outcome.modified.plan.waves = [Wave(number: 1, rounds: rounds, nodes: nodes, moves: moves)]
         }
@@ -209,5 +209,5 @@ extension PlanViolation {
     var isBudgetViolation: Bool { if case .budget = self { true } else { false } }
     var isCapacityViolation: Bool { if case .capacity = self { true } else { false } }
     var isUnproven: Bool { if case .move(_, .unproven, _) = self { true } else { false } }
-    var moveFault: MoveViolation? { if case .move(_, let fault, _) = self { fault } else { nil } }
+    var moveFault: PodMoveViolation? { if case .move(_, let fault, _) = self { fault } else { nil } }
 }

@@ -8,7 +8,7 @@ import Testing
 struct ReleaseChangeTableTests {
     /// Kinds that only controllers write. These controllers are upgraded with the cluster.
     private static let written = ["EndpointSlice", "Event", "Lease", "ReplicaSet"]
-    private static let facts = ReleaseTable.kubernetes.facts.filter { fact in
+    private static let facts = ReleaseChangeTable.kubernetes.facts.filter { fact in
         !written.contains { fact.name.hasSuffix("/\($0)") }
     }
 
@@ -27,7 +27,7 @@ struct ReleaseChangeTableTests {
     }
 
     @Test func `only changes that the API cannot show have no example cluster`() {
-        let rest = ReleaseTable.kubernetes.facts.filter { $0.situation == nil }
+        let rest = ReleaseChangeTable.kubernetes.facts.filter { $0.situation == nil }
         #expect(rest.allSatisfy { $0.kind == .etcd || $0.kind == .note || $0.when != nil }, "\(rest.map(\.name))")
         #expect(rest.count < 30)
     }
@@ -148,7 +148,7 @@ extension TestCluster {
         return object(parts.last ?? "", "old", api: parts.count > 1 ? parts[0] : versions[arguments] ?? "")
     }
 
-    fileprivate func pod(with habit: DeprecatedPodUsage) -> TestCluster {
+    fileprivate func pod(with habit: DeprecatedPodFeature) -> TestCluster {
         let master = "node-role.kubernetes.io/master"
         let seccomp: FakeAPIJSONValue = ["seccomp.security.alpha.kubernetes.io/pod": "runtime/default"]
         switch habit {

@@ -58,7 +58,7 @@ struct SharedObstacleTests {
             cluster: try situation.cluster(),
             policy: MaintenancePolicy(),
             request: PlanRequest(purpose: .upgrade(to: Version(major: 1, minor: 34, patch: 3))),
-            playbook: text.map { AttachedPlaybook(file: "upgrade.yaml", text: $0) },
+            playbook: text.map { EmbeddedPlaybook(file: "upgrade.yaml", text: $0) },
             createdAt: situation.now
         ).plan()
         #expect(plan.nodes.count == (isPlanned ? 4 : 0))

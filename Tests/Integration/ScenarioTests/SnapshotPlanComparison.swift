@@ -30,7 +30,7 @@ func expectSamePlan(
 }
 
 private func read(_ snapshot: any PortableSnapshot) throws -> Cluster {
-    var collector = ObjectCollector()
+    var collector = KubernetesObjectCollector()
     try snapshot.file().withUnsafeBytes { try SnapshotReader.read($0, "taken", into: &collector) }
     return (consume collector).cluster()
 }

@@ -66,10 +66,10 @@ struct TestCluster: Sendable {
     /// Parses the objects with the production snapshot reader.
     func cluster() throws -> Cluster { try collector().cluster() }
 
-    private func collector(keepsObjects: Bool = false) throws -> ObjectCollector {
+    private func collector(keepsObjects: Bool = false) throws -> KubernetesObjectCollector {
         #expect(unknownNames.isEmpty)
         let list: FakeAPIJSONValue = ["apiVersion": "v1", "kind": "List", "items": .array(objects)]
-        var collector = ObjectCollector(keepsObjects: keepsObjects)
+        var collector = KubernetesObjectCollector(keepsObjects: keepsObjects)
         for document in [list] + documents {
             try document.bytes.withUnsafeBytes { try SnapshotReader.read($0, "situation", into: &collector) }
         }

@@ -6,16 +6,16 @@ struct HealthTimelineTests {
     struct TimelineCase: CustomTestStringConvertible, Sendable {
         let testDescription: String
         let steps: [HealthStep]
-        let down, below, gaps: [Interval]
+        let down, below, gaps: [TimeRange]
         let availability: Double?
 
         /// `below` defaults to `down`, because a workload that is down also has fewer pods than it wants.
         init(
             _ name: String,
             _ steps: HealthStep...,
-            down: Interval? = nil,
-            below: Interval? = nil,
-            gap: Interval? = nil,
+            down: TimeRange? = nil,
+            below: TimeRange? = nil,
+            gap: TimeRange? = nil,
             up: Double?
         ) {
             (testDescription, self.steps, availability) = (name, steps, up)
@@ -101,7 +101,7 @@ struct PresenceTests {
     func `an object is present from its first appearance until its final removal`(
         example: String,
         steps: [HealthStep],
-        expected: Interval
+        expected: TimeRange
     ) {
         let looks = [span(0, 20), span(30, 90)]
         #expect(HealthTimeline(steps).presence(in: span(0, 100), observed: looks) == expected, "\(example)")
@@ -118,8 +118,11 @@ struct IntervalTests {
     @Test(arguments: [
         (span(0, 10), span(5, 20), span(5, 10)), (span(0, 10), span(10, 20), nil),
         (span(0, 10), span(2, 3), span(2, 3)), (span(0, 10), span(30, 40), nil),
-    ]) func `an intersection is the time that both intervals cover`(left: Interval, right: Interval, common: Interval?)
-    {
+    ]) func `an intersection is the time that both intervals cover`(
+        left: TimeRange,
+        right: TimeRange,
+        common: TimeRange?
+    ) {
         #expect(left.intersection(right) == common)
         #expect(right.intersection(left) == common)
     }

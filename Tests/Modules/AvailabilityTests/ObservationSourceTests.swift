@@ -10,7 +10,7 @@ struct ObservationSourceTests {
         var random = SplitMix(seed: seed)
         let truth = (0..<200).map { _ in random.below(6) }.map { $0 == 0 ? 0 : 1 }
         let spans = (0..<random.below(6)).map { _ in RandomObservations.interval(&random) }
-        var written: [HealthTimeline.Step] = []
+        var written: [HealthTimeline.DataPoint] = []
         var last: Int?
         for second in Int64(0)..<200 where spans.contains(where: { $0.contains(second) }) {
             guard truth[Int(second)] != last else { continue }
@@ -77,7 +77,7 @@ struct ErrorBudgetTests {
     )
 
     @Test func `an objective allows its share of the whole window, however much of it was observed`() {
-        let objective = AvailabilityObjective(availability: 0.99, window: .seconds(1000))
+        let objective = AvailabilitySLO(availability: 0.99, window: .seconds(1000))
         let budget = ErrorBudget(objective, Self.tally, over: .seconds(1000))
         #expect(budget.allowed.milliseconds == 10_000 || budget.allowed.milliseconds == 9999)
         #expect(budget.spent == .seconds(5))
@@ -86,7 +86,7 @@ struct ErrorBudgetTests {
     }
 
     @Test func `an objective may exclude maintenance from the downtime and from the measured time`() {
-        let objective = AvailabilityObjective(availability: 0.999, window: .seconds(1000), countsPlanned: false)
+        let objective = AvailabilitySLO(availability: 0.999, window: .seconds(1000), countsPlanned: false)
         let budget = ErrorBudget(objective, Self.tally, over: .seconds(1000))
         #expect(budget.spent == .seconds(1))
         #expect(!budget.isMet)
@@ -94,7 +94,7 @@ struct ErrorBudgetTests {
     }
 
     @Test func `the error budget is unspent if nothing was observed`() {
-        let objective = AvailabilityObjective(availability: 0.999, window: .seconds(1000))
+        let objective = AvailabilitySLO(availability: 0.999, window: .seconds(1000))
         let budget = ErrorBudget(objective, AvailabilityTotals(), over: .seconds(1000))
         #expect(budget.spentShare == 0)
         #expect(ErrorBudget(objective, AvailabilityTotals(), over: .zero).spentShare == nil)

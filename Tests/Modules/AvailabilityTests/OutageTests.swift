@@ -31,16 +31,16 @@ struct OutageTests {
 
     @Test func `the mean time to repair covers all outages except ongoing ones`() {
         let over = [outage(0, 4, 4), outage(10, 20, 10), outage(30, 60, 1)]
-        #expect(OutageMeanTimes.toRepair(over + [outage(90, 91, 1, isOver: false)]) == .seconds(5))
-        #expect(OutageMeanTimes.toRepair([outage(90, 91, 1, isOver: false)]) == nil)
-        #expect(OutageMeanTimes.toRepair([]) == nil)
+        #expect(ReliabilityMetrics.toRepair(over + [outage(90, 91, 1, isOver: false)]) == .seconds(5))
+        #expect(ReliabilityMetrics.toRepair([outage(90, 91, 1, isOver: false)]) == nil)
+        #expect(ReliabilityMetrics.toRepair([]) == nil)
     }
 
     @Test func `the mean time between failures is measured from start to start, per object`() {
         let one = [outage(0, 4, 4), outage(10, 20, 10), outage(40, 60, 20)]
-        #expect(OutageMeanTimes.betweenFailures([one]) == .seconds(20))
+        #expect(ReliabilityMetrics.betweenFailures([one]) == .seconds(20))
         let others = [[outage(5, 6, 1)], [outage(0, 1, 1), outage(50, 51, 1)]]
-        #expect(OutageMeanTimes.betweenFailures([one] + others) == .seconds(30))
-        #expect(OutageMeanTimes.betweenFailures([[outage(0, 4, 4)], []]) == nil)
+        #expect(ReliabilityMetrics.betweenFailures([one] + others) == .seconds(30))
+        #expect(ReliabilityMetrics.betweenFailures([[outage(0, 4, 4)], []]) == nil)
     }
 }

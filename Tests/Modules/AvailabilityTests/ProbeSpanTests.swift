@@ -9,15 +9,15 @@ struct ProbeSpanTests {
     private func fold(
         _ results: [(Int64, ProbeResult)],
         every interval: Duration = .seconds(1)
-    ) -> [ProbeUpOrDownPeriod] {
-        var fold = ProbeUpOrDownPeriodBuilder(every: interval)
+    ) -> [ProbeStatusPeriod] {
+        var fold = ProbeTimelineBuilder(every: interval)
         for (at, result) in results { fold.add(result, at: Instant(milliseconds: at)) }
         return fold.changes()
     }
 
-    private func span(_ start: Int64, _ end: Int64, _ isUp: Bool, lead: Int64 = 0) -> ProbeUpOrDownPeriod {
+    private func span(_ start: Int64, _ end: Int64, _ isUp: Bool, lead: Int64 = 0) -> ProbeStatusPeriod {
         let (start, end) = (Instant(milliseconds: start), Instant(milliseconds: end))
-        return ProbeUpOrDownPeriod(start: start, end: end, isUp: isUp, sinceLastSuccess: .milliseconds(lead))
+        return ProbeStatusPeriod(start: start, end: end, isUp: isUp, sinceLastSuccess: .milliseconds(lead))
     }
 
     @Test func `downtime runs from the first failed probe to the next success, with a lead from the last one`() {
@@ -70,8 +70,8 @@ struct ProbeSpanTests {
         }
         let spans = fold(results, every: .milliseconds(interval))
         let id = ProbeID(workload: "a/b", name: "n", source: "tcp", interval: .milliseconds(interval))
-        let record = ProbeRecord(id, sources: [spans])
-        let window = Interval(from: Instant(milliseconds: results[0].0), to: Instant(milliseconds: results[199].0))
+        let record = ProbeMeasurements(id, sources: [spans])
+        let window = TimeRange(from: Instant(milliseconds: results[0].0), to: Instant(milliseconds: results[199].0))
         let outages = record.timeline.outages(in: window)
         let truth = (results[0].0..<results[199].0).count { !isUp($0) }
         let measured = outages.reduce(.zero) { $0 + $1.down }
@@ -90,8 +90,8 @@ struct ProbeSpanTests {
         let id = ProbeID(workload: "a/b", name: "n", source: "http", interval: .seconds(1))
         let one = [span(0, 5000, true), span(5000, 8000, false, lead: 1000), span(8000, 9000, true)]
         let other = [span(4000, 5500, true), span(5500, 7500, false, lead: 1000), span(7500, 12_000, true)]
-        let record = ProbeRecord(id, sources: [one, other])
-        let window = Interval(from: moment(0), to: moment(12))
+        let record = ProbeMeasurements(id, sources: [one, other])
+        let window = TimeRange(from: moment(0), to: moment(12))
         #expect(record.timeline.observed(in: window).duration == .seconds(12))
         let outages = record.timeline.outages(in: window)
         #expect(outages.count == 1)

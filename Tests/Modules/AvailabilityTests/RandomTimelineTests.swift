@@ -13,7 +13,7 @@ struct RandomTimelineTests {
         }
         let start = Int64(random.below(30)) - 10
         let end = start + Int64(random.below(60))
-        let window = Interval(from: Instant(milliseconds: start), to: Instant(milliseconds: end))
+        let window = TimeRange(from: Instant(milliseconds: start), to: Instant(milliseconds: end))
         let counted = MillisecondCounter(steps, from: start, to: end)
         let timeline = HealthTimeline(steps)
         #expect(timeline.down(in: window).duration == .milliseconds(counted.down))
@@ -32,7 +32,7 @@ struct RandomTimelineTests {
         let intervals = (0..<random.below(8)).map { _ in
             let start = Int64(random.below(50))
             let end = start + Int64(random.below(20)) - 3
-            return Interval(from: Instant(milliseconds: start), to: Instant(milliseconds: end))
+            return TimeRange(from: Instant(milliseconds: start), to: Instant(milliseconds: end))
         }
         let covered = (0..<100).count { millisecond in
             intervals.contains { $0.start.milliseconds <= millisecond && millisecond < $0.end.milliseconds }

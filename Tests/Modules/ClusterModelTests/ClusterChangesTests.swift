@@ -2,7 +2,7 @@ import ClusterModel
 import Testing
 
 struct ClusterChangesTests {
-    private let node = Node(name: "a", allocatable: Resources(cpu: 1000))
+    private let node = Node(name: "a", allocatable: ResourceAmounts(cpu: 1000))
     private let pod = Pod(id: PodID(namespace: "shop", name: "web-1"), uid: "1", node: "a")
 
     @Test func `applying the computed changes turns one snapshot into the other`() throws {
@@ -25,8 +25,8 @@ struct ClusterChangesTests {
 
     @Test func `a quota that was raised is a change`() throws {
         var (earlier, later) = (Cluster(nodes: [node]), Cluster(nodes: [node]))
-        earlier.quotas = [PodQuota(namespace: "shop", name: "team", limits: ["pods": 4])]
-        later.quotas = [PodQuota(namespace: "shop", name: "team", limits: ["pods": 9])]
+        earlier.quotas = [PodResourceQuota(namespace: "shop", name: "team", limits: ["pods": 4])]
+        later.quotas = [PodResourceQuota(namespace: "shop", name: "team", limits: ["pods": 9])]
         #expect(later.changes(since: earlier) == [.quotas(later.quotas)])
     }
 

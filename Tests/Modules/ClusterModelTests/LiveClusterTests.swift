@@ -13,7 +13,11 @@ struct LiveClusterTests {
         switch number(20) {
         case 0: return .nodeGone("n-\(number(4))")
         case 1...3:
-            let node = Node(name: "n-\(number(4))", ready: number(2) == 0, allocatable: Resources(cpu: 1000, pods: 10))
+            let node = Node(
+                name: "n-\(number(4))",
+                ready: number(2) == 0,
+                allocatable: ResourceAmounts(cpu: 1000, pods: 10)
+            )
             return .node(node)
         case 4: return .budgetGone(BudgetID(namespace: namespace, name: app))
         case 5...7:

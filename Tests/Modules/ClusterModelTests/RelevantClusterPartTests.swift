@@ -6,13 +6,13 @@ struct RelevantClusterPartTests {
         Pod(
             id: PodID(namespace: "shop", name: name),
             node: node,
-            requests: Resources(cpu: cpu, pods: 1),
+            requests: ResourceAmounts(cpu: cpu, pods: 1),
             owner: OwnerReference(kind: "ReplicaSet", name: app),
             workload: WorkloadID(kind: "Deployment", namespace: "shop", name: app)
         )
     }
 
-    private static let nodes = ["a", "b", "c"].map { Node(name: $0, allocatable: Resources(cpu: 1000, pods: 10)) }
+    private static let nodes = ["a", "b", "c"].map { Node(name: $0, allocatable: ResourceAmounts(cpu: 1000, pods: 10)) }
 
     @Test func `unrelated pods on other nodes are dropped and only reduce the capacity`() {
         let pods = [

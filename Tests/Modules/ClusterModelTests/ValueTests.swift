@@ -2,8 +2,8 @@ import ClusterModel
 import Testing
 
 struct ResourcesTests {
-    private let small = Resources(cpu: 500, memory: 1, pods: 1, extended: ["gpu": 1])
-    private let large = Resources(
+    private let small = ResourceAmounts(cpu: 500, memory: 1, pods: 1, extended: ["gpu": 1])
+    private let large = ResourceAmounts(
         cpu: 2000,
         memory: 4,
         ephemeralStorage: 9,
@@ -12,7 +12,13 @@ struct ResourcesTests {
     )
 
     @Test func `amounts add up, resource by resource`() {
-        let sum = Resources(cpu: 2500, memory: 5, ephemeralStorage: 9, pods: 111, extended: ["gpu": 3, "fpga": 1])
+        let sum = ResourceAmounts(
+            cpu: 2500,
+            memory: 5,
+            ephemeralStorage: 9,
+            pods: 111,
+            extended: ["gpu": 3, "fpga": 1]
+        )
         #expect(small + large == sum)
         #expect(sum - small == large)
         var grown = small
@@ -21,27 +27,28 @@ struct ResourcesTests {
         grown -= large
         #expect(grown.extended == ["gpu": 1, "fpga": 0])
         #expect(small.maximum(large) == large)
-        #expect(small.maximum(Resources(extended: ["gpu": 7])).extended == ["gpu": 7])
+        #expect(small.maximum(ResourceAmounts(extended: ["gpu": 7])).extended == ["gpu": 7])
     }
 
     @Test func `sums saturate instead of overflowing`() {
-        let most = Resources(cpu: .max, extended: ["gpu": .max])
+        let most = ResourceAmounts(cpu: .max, extended: ["gpu": .max])
         #expect((most + most).cpu == .max)
         #expect((most + most).extended == ["gpu": .max])
-        let least = Resources(memory: .min)
-        #expect((least - Resources(memory: 1)).memory == .min)
-        #expect((Resources(memory: 1) - least).memory == .max)
+        let least = ResourceAmounts(memory: .min)
+        #expect((least - ResourceAmounts(memory: 1)).memory == .min)
+        #expect((ResourceAmounts(memory: 1) - least).memory == .max)
     }
 
     @Test(
         arguments: [
-            (Resources(cpu: 2001), "cpu", 2001, 2000), (Resources(memory: 5), "memory", 5, 4),
-            (Resources(ephemeralStorage: 10), "ephemeral-storage", 10, 9), (Resources(pods: 111), "pods", 111, 110),
-            (Resources(extended: ["gpu": 2, "tpu": 1]), "tpu", 1, 0),
-            (Resources(extended: ["gpu": 3, "fpga": 2]), "fpga", 2, 1),
-        ] as [(Resources, String, Int64, Int64)]
+            (ResourceAmounts(cpu: 2001), "cpu", 2001, 2000), (ResourceAmounts(memory: 5), "memory", 5, 4),
+            (ResourceAmounts(ephemeralStorage: 10), "ephemeral-storage", 10, 9),
+            (ResourceAmounts(pods: 111), "pods", 111, 110),
+            (ResourceAmounts(extended: ["gpu": 2, "tpu": 1]), "tpu", 1, 0),
+            (ResourceAmounts(extended: ["gpu": 3, "fpga": 2]), "fpga", 2, 1),
+        ] as [(ResourceAmounts, String, Int64, Int64)]
     )
-    func `the first shortage is named`(request: Resources, resource: String, wanted: Int64, free: Int64) {
+    func `the first shortage is named`(request: ResourceAmounts, resource: String, wanted: Int64, free: Int64) {
         #expect(!large.covers(request))
         let shortage = large.firstShortage(of: request)
         #expect(shortage?.resource == resource)
@@ -50,14 +57,14 @@ struct ResourcesTests {
     }
 
     @Test func `an overcommitted resource does not matter unless it is requested`() {
-        let overdrawn = Resources(cpu: 100, memory: -5, pods: 1, extended: ["gpu": -1])
-        #expect(overdrawn.covers(Resources(cpu: 100, pods: 1)))
-        #expect(!overdrawn.covers(Resources(memory: 1)))
-        #expect(overdrawn.covers(Resources(extended: ["gpu": 0])))
+        let overdrawn = ResourceAmounts(cpu: 100, memory: -5, pods: 1, extended: ["gpu": -1])
+        #expect(overdrawn.covers(ResourceAmounts(cpu: 100, pods: 1)))
+        #expect(!overdrawn.covers(ResourceAmounts(memory: 1)))
+        #expect(overdrawn.covers(ResourceAmounts(extended: ["gpu": 0])))
     }
 
     @Test func `quantities are set by resource`() {
-        var resources = Resources()
+        var resources = ResourceAmounts()
         for (name, quantity) in [
             ("cpu", "1500m"), ("memory", "1Ki"), ("ephemeral-storage", "2k"), ("pods", "110"), ("gpu", "1"),
             ("none", "0"),
@@ -65,7 +72,7 @@ struct ResourcesTests {
             let isSet = resources.set(name, quantity: quantity)
             #expect(isSet)
         }
-        let expected = Resources(cpu: 1500, memory: 1024, ephemeralStorage: 2000, pods: 110, extended: ["gpu": 1])
+        let expected = ResourceAmounts(cpu: 1500, memory: 1024, ephemeralStorage: 2000, pods: 110, extended: ["gpu": 1])
         #expect(resources == expected)
         let isSet = resources.set("cpu", quantity: "much")
         #expect(!isSet)

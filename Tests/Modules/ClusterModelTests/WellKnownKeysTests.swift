@@ -10,6 +10,6 @@ struct WellKnownKeysTests {
         ("topology.gke.io/zone", true), ("karpenter.sh/nodepool", true), ("gke.io.example/zone", false),
     ])
     func `a user-defined key is not well known, whatever its domain`(key: String, isKnown: Bool) {
-        #expect(WellKnownKeys.contains(key) == isKnown)
+        #expect(WellKnownMetadataKeys.contains(key) == isKnown)
     }
 }

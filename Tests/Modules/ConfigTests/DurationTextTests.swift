@@ -4,7 +4,7 @@ import Testing
 @Suite struct DurationTextTests {
     @Test(arguments: [("90s", 90), ("5m", 300), ("1h30m", 5400), ("2h0m5s", 7205), ("0s", 0), ("168h", 604_800)])
     func `durations are read`(text: String, seconds: Int) {
-        #expect(DurationText.parse(text) == .seconds(seconds))
+        #expect(DurationSyntax.parse(text) == .seconds(seconds))
     }
 
     @Test(
@@ -14,17 +14,17 @@ import Testing
         ]
     )
     func `invalid durations are rejected`(text: String) {
-        #expect(DurationText.parse(text) == nil)
+        #expect(DurationSyntax.parse(text) == nil)
     }
 
     @Test(arguments: [0, 1, 59, 60, 61, 3600, 3661, 5400, 86_400, 604_800])
     func `a formatted duration parses to the same value`(seconds: Int) {
-        #expect(DurationText.parse(DurationText.format(.seconds(seconds))) == .seconds(seconds))
+        #expect(DurationSyntax.parse(DurationSyntax.format(.seconds(seconds))) == .seconds(seconds))
     }
 
     @Test func `durations are written without empty units`() {
-        #expect(DurationText.format(.seconds(5400)) == "1h30m")
-        #expect(DurationText.format(.seconds(3605)) == "1h5s")
-        #expect(DurationText.format(.zero) == "0s")
+        #expect(DurationSyntax.format(.seconds(5400)) == "1h30m")
+        #expect(DurationSyntax.format(.seconds(3605)) == "1h5s")
+        #expect(DurationSyntax.format(.zero) == "0s")
     }
 }

@@ -3,28 +3,28 @@ import Foundation
 import Testing
 
 struct GateAndHookSettingsTests {
-    private func gate(_ keys: String) throws -> GateSettings? {
+    private func gate(_ keys: String) throws -> HealthGateSettings? {
         try load("objectives: [{workload: shop/web, availability: 99.9%}]\ngates: [{name: a, \(keys)}]").gates.first
     }
 
-    private static let kinds: [(String, GateSettings.Kind)] = [
+    private static let kinds: [(String, HealthGateSettings.Kind)] = [
         ("http: 'https://x/y'", .http("https://x/y")), ("tcp: 'db:5432'", .tcp(host: "db", port: 5432)),
         ("command: 'true'", .command("true")), ("controlPlane: true", .controlPlane), ("workloads: true", .workloads),
         ("approval: /tmp/yes", .approval(file: "/tmp/yes")),
         (
             "objective: shop/web",
-            .objective(name: "shop/web", below: GateSettings.defaultMaxBurnRate, over: .seconds(3600))
+            .objective(name: "shop/web", below: HealthGateSettings.defaultMaxBurnRate, over: .seconds(3600))
         ),
         ("objective: shop/web, below: 1, over: 30d", .objective(name: "shop/web", below: 1, over: .seconds(2_592_000))),
     ]
 
     @Test(arguments: kinds)
-    func `each kind of gate is read`(keys: String, kind: GateSettings.Kind) throws {
+    func `each kind of gate is read`(keys: String, kind: HealthGateSettings.Kind) throws {
         #expect(try gate(keys)?.kind == kind)
     }
 
     @Test func `a gate has positions and timeouts, and can be checked via a node or via $NODE`() throws {
-        let kind = GateSettings.Kind.prometheus(query: "up", server: "http://p", below: 1.5, above: nil)
+        let kind = HealthGateSettings.Kind.prometheus(query: "up", server: "http://p", below: 1.5, above: nil)
         let full = try gate(
             "prometheus: up, server: 'http://p', below: 1.5, stable: 10m, timeout: 11m, at: [nodes, end]"
         )
@@ -39,7 +39,7 @@ struct GateAndHookSettingsTests {
                 )
         )
         #expect(try gate("command: 'true', via: cp-1")?.via == "cp-1")
-        #expect(try gate("at: [nodes], tcp: 'db:1', via: $NODE")?.via == GateSettings.currentNodePlaceholder)
+        #expect(try gate("at: [nodes], tcp: 'db:1', via: $NODE")?.via == HealthGateSettings.currentNodePlaceholder)
     }
 
     @Test func `hooks are read`() throws {

@@ -28,7 +28,7 @@ import Testing
             "name: p\ninclude: lib/base.yaml\nrequires: {programs: a|b}\ninputs: {A: {default: own}}\nsteps: [{name: second, run: x}]"
         let playbook = try resolve(own, ["lib/base.yaml": Self.base, "lib/f.sh": "greet() { :; }\r\n"]).playbook
         #expect(playbook.steps(for: .worker).map(\.name) == ["first", "second"])
-        #expect(try playbook.resolveInputs(given: [:]) == ["A": "own", "B": ""])
+        #expect(try playbook.resolveInputs(provided: [:]) == ["A": "own", "B": ""])
         #expect(playbook.requires.lines == ["purpose: upgrade", "programs: a|b"])
         #expect(playbook.name == "p" && playbook.description == "the base" && playbook.needsPatch)
         #expect(playbook.functions.map(\.text) == ["greet() { :; }\n"])

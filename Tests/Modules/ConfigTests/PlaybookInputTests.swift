@@ -13,14 +13,14 @@ import Testing
     )
 
     @Test func `a given input overrides the default, and an input without either is empty`() throws {
-        let values = try playbook.resolveInputs(given: ["TOKEN": "t", "DIR": "/srv"])
+        let values = try playbook.resolveInputs(provided: ["TOKEN": "t", "DIR": "/srv"])
         #expect(values == ["DIR": "/srv", "EMPTY": "", "TOKEN": "t"])
-        #expect(try playbook.resolveInputs(given: ["TOKEN": "t"])["DIR"] == "/tmp")
+        #expect(try playbook.resolveInputs(provided: ["TOKEN": "t"])["DIR"] == "/tmp")
     }
 
     @Test func `the error names every invalid input`() {
         let error = #expect(throws: PlaybookInputError.self) {
-            try playbook.resolveInputs(given: ["DIRR": "x", "EMPTY": "a\0b"])
+            try playbook.resolveInputs(provided: ["DIRR": "x", "EMPTY": "a\0b"])
         }
         #expect(
             error?.description == "playbook p: there is no input DIRR, did you mean DIR?; "
@@ -31,7 +31,7 @@ import Testing
 
     @Test func `a value too long for a variable is refused without being shown`() {
         let value = String(repeating: "é", count: RemoteScriptRenderer.maxTextBytes / 2 + 1)
-        let error = #expect(throws: PlaybookInputError.self) { try playbook.resolveInputs(given: ["TOKEN": value]) }
+        let error = #expect(throws: PlaybookInputError.self) { try playbook.resolveInputs(provided: ["TOKEN": value]) }
         #expect(error == .invalid(playbook: "p", [.tooLong(name: "TOKEN", bytes: 98306)]))
         #expect(error?.description.contains("é") == false)
     }

@@ -81,7 +81,7 @@ import Testing
                 window: .seconds(604_800),
                 maintenance: .excluded
             ),
-            ObjectiveSettings(workload: GlobPattern("shop/*"), availability: 0.99),
+            SLOSettings(workload: GlobPattern("shop/*"), availability: 0.99),
         ]
         #expect(settings == expected)
     }

@@ -70,7 +70,7 @@ extension Playbook {
 
     @Test func `the example settings equal the defaults, except for keys without a default`() throws {
         var settings = try Settings.load(file: "e", text: Project.text(of: "docs/evenkeel.example.yaml"))
-        #expect(settings.objectives.first == ObjectiveSettings(workload: GlobPattern("shop/web"), availability: 0.9995))
+        #expect(settings.objectives.first == SLOSettings(workload: GlobPattern("shop/web"), availability: 0.9995))
         #expect(settings.objectives.map(\.name) == ["shop/web", "shop/* (tier=gold)"])
         #expect(settings.probes.map(\.source) == ["http", "tcp", "command", "prometheus"])
         #expect(settings.nodes.count == 2 && settings.policy.pools.count == 1)

@@ -43,7 +43,7 @@ final class ECSRunHarness: Sendable {
 
     /// Runs `body` in virtual time and returns its result. Nil if it would never finish.
     func play<Value: Sendable>(_ body: @escaping @Sendable () async throws -> Value) throws -> Value? {
-        try stage.run(body, pass: { self.fakeECS.pass(to: $0) })?.get()
+        try stage.run(body, onAdvance: { self.fakeECS.pass(to: $0) })?.get()
     }
 
     func plan(_ policy: MaintenancePolicy = MaintenancePolicy(maxOut: .count(1), defaultBudget: nil)) throws -> Plan? {
@@ -121,7 +121,7 @@ final class ECSRunHarness: Sendable {
             let target = NodeSSHTarget(node: name, ssh: NodeSSHAddress(host: name, port: 22, user: "root"))
             return (
                 name,
-                NodePlaybookJob(target: target, steps: [PlaybookStep(name: "service", run: "true")], variables: [:])
+                NodePlaybookTask(target: target, steps: [PlaybookStep(name: "service", run: "true")], variables: [:])
             )
         }
         let run = RunRecord(id: "run-1", startedAt: Self.start, startedBy: "kim@desk", cluster: "shop", plan: "")
@@ -145,8 +145,12 @@ final class ECSRunHarness: Sendable {
 extension ECSRunHarness: NodeShell {
     func checkConnection(_ node: NodeSSHTarget) async throws {}
 
-    func checkNeeded(script: String, on node: NodeSSHTarget, variables: [String: String]) async throws -> StepReport {
-        StepReport(name: "needed", outcome: .done)
+    func checkNeeded(
+        script: String,
+        on node: NodeSSHTarget,
+        variables: [String: String]
+    ) async throws -> PlaybookStepResult {
+        PlaybookStepResult(name: "needed", outcome: .done)
     }
 
     /// Simulates a reboot: the ECS agent disconnects for a minute, and all remaining tasks on the host stop.
@@ -156,8 +160,8 @@ extension ECSRunHarness: NodeShell {
         variables: [String: String],
         rebootTimeout: Duration,
         rebootedFrom: String?,
-        pass: StepGuard
-    ) async throws -> StepReport {
+        stepGuard: StepGuard
+    ) async throws -> PlaybookStepResult {
         maintainedHosts.withLock { $0.append(node.node) }
         setConnection(of: node.node, false)
         fakeECS.state.withLock { world in
@@ -167,7 +171,7 @@ extension ECSRunHarness: NodeShell {
         }
         try await stage.sleep(until: stage.now + .seconds(60))
         setConnection(of: node.node, true)
-        return StepReport(name: step.name, outcome: .done)
+        return PlaybookStepResult(name: step.name, outcome: .done)
     }
 
     private func setConnection(of host: String, _ isConnected: Bool) {

@@ -17,18 +17,22 @@ struct ErrorBudgetGateTests {
     /// or nil.
     private static func obstacle(
         down seconds: Int,
-        below limit: Double = GateSettings.defaultMaxBurnRate,
+        below limit: Double = HealthGateSettings.defaultMaxBurnRate,
         workload: String = "shop/web"
     ) async throws -> String? {
         try await ScratchFolder.with { scratch in
             let (begun, healthy) = (now + .seconds(-1800), [(0, 3), (600, 0), (600 + seconds, 3)])
             let journal = try await SmallShopSnapshot.record("r-1", at: begun, healthy: healthy, in: scratch)
             try await journal.record(.resumed, run: "r-1", at: begun)
-            let objective = ObjectiveSettings(workload: GlobPattern(workload), availability: 0.9995)
-            let budgets = ErrorBudgetGates(objectives: [objective], file: journal.file, time: ManualClock(at: now))
-            let gates = LiveGateChecker(budgets: budgets)
-            let kind = GateSettings.Kind.objective(name: workload, below: limit, over: .seconds(3600))
-            return try await gates.obstacle(at: GateSettings(name: "promise", kind: kind), variables: [:], in: nil)
+            let objective = SLOSettings(workload: GlobPattern(workload), availability: 0.9995)
+            let budgets = ErrorBudgetChecker(objectives: [objective], file: journal.file, time: ManualClock(at: now))
+            let gates = LiveHealthGateChecker(budgets: budgets)
+            let kind = HealthGateSettings.Kind.objective(name: workload, below: limit, over: .seconds(3600))
+            return try await gates.obstacle(
+                at: HealthGateSettings(name: "promise", kind: kind),
+                variables: [:],
+                in: nil
+            )
         }
     }
 

@@ -13,15 +13,19 @@ import Testing
 extension EndToEndTests {
     /// Tests gates and webhooks against a running HTTP server.
     struct GateServerTests {
-        private typealias Kind = GateSettings.Kind
+        private typealias Kind = HealthGateSettings.Kind
 
         private static func vector(_ values: String...) -> String {
             let rows = values.map { #"{"metric":{},"value":[1795413600.1,"\#($0)"]}"# }.joined(separator: ",")
             return #"{"status":"success","data":{"resultType":"vector","result":[\#(rows)]}}"#
         }
 
-        private static func obstacle(_ kind: GateSettings.Kind) async throws -> String? {
-            try await LiveGateChecker().obstacle(at: GateSettings(name: "gate", kind: kind), variables: [:], in: nil)
+        private static func obstacle(_ kind: HealthGateSettings.Kind) async throws -> String? {
+            try await LiveHealthGateChecker().obstacle(
+                at: HealthGateSettings(name: "gate", kind: kind),
+                variables: [:],
+                in: nil
+            )
         }
 
         @Test(arguments: [(200, true), (302, true), (404, false), (503, false)])

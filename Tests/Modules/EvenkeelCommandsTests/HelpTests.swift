@@ -13,7 +13,7 @@ struct HelpTests {
 
         var testDescription: String { path.joined(separator: " ") }
         var golden: String { "help-" + path.joined(separator: "-") + ".txt" }
-        var text: String { HelpShortener.shortened(Evenkeel.helpMessage(for: command, columns: 100)) }
+        var text: String { HelpTextShortener.shortened(Evenkeel.helpMessage(for: command, columns: 100)) }
     }
 
     static let entries = entries(of: Evenkeel.self, at: ["evenkeel"])

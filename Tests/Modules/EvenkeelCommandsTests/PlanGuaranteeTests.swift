@@ -27,14 +27,16 @@ extension EndToEndTests {
         }
 
         /// - Parameter annotation: the annotation that another user sets on the node after planning.
-        @Test(arguments: ["example.com/note", Node.cordonOwnerAnnotation, MaintenanceHold.annotation])
+        @Test(arguments: ["example.com/note", Node.cordonOwnerAnnotation, MaintenanceHoldAnnotation.annotation])
         func `a run accepts the planning user's cordon, but no later cordon or hold of another user`(
             annotation: String
         ) async throws {
             try await SSHClusterFixture.with { site in
                 try await site.run("cordon worker-1")
                 try await site.plan()
-                let value = annotation == MaintenanceHold.annotation ? "2099-01-01T00:00Z month-end run" : "lee@bastion"
+                let value =
+                    annotation == MaintenanceHoldAnnotation.annotation
+                    ? "2099-01-01T00:00Z month-end run" : "lee@bastion"
                 await site.annotate("worker-1", FakeAPIJSONValue([annotation: value]))
                 let isOwn = annotation == "example.com/note"
                 try await site.run("verify plan.json", exits: isOwn ? 0 : 1)

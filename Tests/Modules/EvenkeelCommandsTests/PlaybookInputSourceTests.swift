@@ -27,7 +27,7 @@ struct PlaybookInputSourceTests {
             cluster: .init(nodes: []),
             policy: MaintenancePolicy(),
             request: PlanRequest(purpose: .maintenance),
-            playbook: AttachedPlaybook(file: "patch.yaml", text: playbook, inputs: ["MIRROR": "http://own"]),
+            playbook: EmbeddedPlaybook(file: "patch.yaml", text: playbook, inputs: ["MIRROR": "http://own"]),
             createdAt: .init(milliseconds: 0)
         ).plan()
         plan.waves = []
@@ -35,14 +35,18 @@ struct PlaybookInputSourceTests {
     }
 
     private func options(_ arguments: String...) throws -> PlaybookInputOptions {
-        try RunInputOptions.parse(arguments).providedInputs(at: .default)
+        try RunInputOptions.parse(arguments).providedInputs(settings: .default)
     }
 
     /// Returns the playbook with its inputs, given an input file with this text.
     private func work(file text: String, mode: Int = 0o600, _ more: String = "") async throws -> PlaybookWithInputs {
         try await ScratchFolder.with { scratch in
             let words = "--input-file \(try scratch.write(text, to: "secrets", mode: mode)) \(more)".unwrapped
-            return try PlaybookWithInputs(plan(), RunInputOptions.parse(words).providedInputs(at: .default), ask: nil)
+            return try PlaybookWithInputs(
+                plan(),
+                RunInputOptions.parse(words).providedInputs(settings: .default),
+                ask: nil
+            )
         }
     }
 
@@ -62,10 +66,14 @@ struct PlaybookInputSourceTests {
         try await ScratchFolder.with { scratch in
             let text = "TOKEN=kept\nMIRROR=http://kept\nOTHER=of another playbook\n"
             let site = Settings(secrets: try scratch.write(text, to: "secrets", mode: 0o600))
-            let work = try PlaybookWithInputs(plan(), RunInputOptions.parse([]).providedInputs(at: site), ask: nil)
+            let work = try PlaybookWithInputs(
+                plan(),
+                RunInputOptions.parse([]).providedInputs(settings: site),
+                ask: nil
+            )
             #expect(work.inputs == ["TOKEN": "kept", "MIRROR": "http://own"])
             let own = try scratch.write("TOKEN=given\n", to: "given", mode: 0o600)
-            let given = try RunInputOptions.parse(["--input-file", own]).providedInputs(at: site)
+            let given = try RunInputOptions.parse(["--input-file", own]).providedInputs(settings: site)
             #expect(try PlaybookWithInputs(plan(), given, ask: nil).inputs["TOKEN"] == "given")
         }
     }
@@ -117,7 +125,7 @@ struct PlaybookInputSourceTests {
     @Test func `an edited playbook is reported, with instructions to use the new version`() async throws {
         try await ScratchFolder.with { scratch in
             try scratch.write(Self.text, to: "patch.yaml")
-            let attached = AttachedPlaybook(file: "patch.yaml", in: scratch.folder, text: Self.text)
+            let attached = EmbeddedPlaybook(file: "patch.yaml", in: scratch.folder, text: Self.text)
             #expect(attached.changeWarning(abortCommand: "evenkeel abort") == nil)
             try scratch.write(Self.text + "# corrected\n", to: "patch.yaml")
             let note = try #require(attached.changeWarning(abortCommand: "evenkeel abort"))
@@ -131,7 +139,7 @@ struct PlaybookInputSourceTests {
 
     @Test func `an upload file that changes between two nodes is reported once`() {
         func hand(_ files: [String: String]?) -> RunEvent {
-            .takenUp(by: RunSession(user: "ops@a", process: 1, release: "1", plan: "", steps: [], files: files))
+            .sessionStarted(by: RunSession(user: "ops@a", process: 1, release: "1", plan: "", steps: [], files: files))
         }
         let first = UploadedFileTracker([hand(["a.deb": "1", "b.deb": "1"])])
         let changes = first.changes(in: ["a.deb": "2", "b.deb": "1", "c.deb": "1"], abort: "evenkeel abort")
@@ -147,9 +155,9 @@ struct PlaybookInputSourceTests {
 
     @Test func `out-of-service nodes that got the old file are reported with a fix`() throws {
         let hand = RunSession(user: "ops@a", process: 1, release: "1", plan: "", steps: [], files: ["a.deb": "1"])
-        let report = StepReport(name: "bring", outcome: .done)
+        let report = PlaybookStepResult(name: "bring", outcome: .done)
         let events: [RunEvent] = [
-            .takenUp(by: hand), .stepFinished(node: "w-1", step: 0, report: report), .uncordoned(node: "w-1"),
+            .sessionStarted(by: hand), .stepFinished(node: "w-1", step: 0, report: report), .uncordoned(node: "w-1"),
             .stepFinished(node: "w-2", step: 0, report: report), .stepFinished(node: "w-3", step: 0, report: report),
         ]
         let memory = UploadedFileTracker(events, steps: ["w-1": [0], "w-2": [0], "w-3": [1]])

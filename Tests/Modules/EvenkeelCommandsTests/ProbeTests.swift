@@ -122,9 +122,9 @@ extension EndToEndTests {
 
         @Test func `a gate can be checked from a node, and its command gets the node's name`() async throws {
             try await withNodes { shell, nodes, port in
-                let gates = LiveGateChecker(nodes: OnNodeGateChecker(shell, nodes: nodes))
-                let (host, own) = ("127.0.78.1", GateSettings.currentNodePlaceholder)
-                let cases: [(kind: GateSettings.Kind, via: String, obstacle: String?)] = [
+                let gates = LiveHealthGateChecker(nodes: SSHHealthGateChecker(shell, nodes: nodes))
+                let (host, own) = ("127.0.78.1", HealthGateSettings.currentNodePlaceholder)
+                let cases: [(kind: HealthGateSettings.Kind, via: String, obstacle: String?)] = [
                     (.command(#"test -n "$SSH_CONNECTION" && test "$NODE" = n-1"#), own, nil),
                     (
                         .command("echo no driver; exit 3"), "n-1",
@@ -135,7 +135,7 @@ extension EndToEndTests {
                     (.command("true"), "n-9", "the cluster has no node n-9 to look from"),
                 ]
                 for (kind, via, obstacle) in cases {
-                    let gate = GateSettings(name: "driver", phases: [.nodes], kind: kind, via: via)
+                    let gate = HealthGateSettings(name: "driver", phases: [.nodes], kind: kind, via: via)
                     let found = try await gates.obstacle(at: gate, variables: ["NODE": "n-1"], in: nil)
                     #expect(found == obstacle, "\(kind)")
                 }

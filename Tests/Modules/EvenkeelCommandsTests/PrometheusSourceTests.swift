@@ -12,7 +12,7 @@ extension EndToEndTests {
     /// Tests reports that query Prometheus, with a stub web server.
     struct PrometheusSourceTests {
         private static let start: Int64 = 1_795_000_000
-        private static let window = Interval(
+        private static let window = TimeRange(
             from: Instant(milliseconds: start * 1000),
             to: Instant(milliseconds: (start + 600) * 1000)
         )

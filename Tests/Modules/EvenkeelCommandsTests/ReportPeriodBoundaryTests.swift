@@ -40,8 +40,8 @@ struct ReportPeriodBoundaryTests {
             try await journal.record(.uncordoned(node: "worker-1"), run: id, at: at(end))
             try await journal.record(.finished, run: id, at: at(end))
         }
-        let seen = healthy.map { WatchedHealthSample(at: at($0.0), subject: .workload(web), healthy: $0.1, wanted: 3) }
-        let file = try ObservationDatabase.open(path: ObservationDatabase.path(beside: scratch.path("journal.sqlite")))
+        let seen = healthy.map { HealthObservation(at: at($0.0), subject: .workload(web), healthy: $0.1, wanted: 3) }
+        let file = try HealthDatabase.open(path: HealthDatabase.path(beside: scratch.path("journal.sqlite")))
         let span = try await file.beginSpan(Array(seen.prefix(1)), at: at(0))
         try await file.extendSpan(span, with: Array(seen.dropFirst()), until: at(length))
     }
@@ -50,12 +50,16 @@ struct ReportPeriodBoundaryTests {
         from start: Int,
         to end: Int,
         _ scratch: ScratchFolder
-    ) async throws -> PeriodReport.AvailabilityStatistics {
+    ) async throws -> AvailabilityReport.AvailabilityStatistics {
         try await report(from: start, to: end, scratch).totals
     }
 
-    private static func report(from start: Int, to end: Int, _ scratch: ScratchFolder) async throws -> PeriodReport {
-        let period = ReportPeriod(Interval(from: at(start), to: at(end)), name: "x", zone: .gmt)
+    private static func report(
+        from start: Int,
+        to end: Int,
+        _ scratch: ScratchFolder
+    ) async throws -> AvailabilityReport {
+        let period = ReportPeriod(TimeRange(from: at(start), to: at(end)), name: "x", zone: .gmt)
         let source = AvailabilityHistoryLoader(JournalLocation(state: scratch.folder), now: at(length))
         let (ledger, _) = try await source.loadHistory(run: nil, in: period, zone: .gmt, lookingBack: nil)
         return ledger.report(on: period)
@@ -144,10 +148,10 @@ struct ReportPeriodBoundaryTests {
     @Test func `an outage that a run saw begin is over if a later watch saw the workload up`() async throws {
         try await ScratchFolder.with { scratch in
             try await Self.write(lookingRuns: [([(100, 3), (400, 0)], 1000)], to: scratch)
-            let file = try ObservationDatabase.open(
-                path: ObservationDatabase.path(beside: scratch.path("journal.sqlite"))
+            let file = try HealthDatabase.open(
+                path: HealthDatabase.path(beside: scratch.path("journal.sqlite"))
             )
-            let up = WatchedHealthSample(at: Self.at(7000), subject: .workload(Self.web), healthy: 3, wanted: 3)
+            let up = HealthObservation(at: Self.at(7000), subject: .workload(Self.web), healthy: 3, wanted: 3)
             let span = try await file.beginSpan([up], at: Self.at(7000))
             try await file.extendSpan(span, with: [], until: Self.at(8000))
             let report = try await Self.report(from: 0, to: 5000, scratch)

@@ -15,11 +15,11 @@ extension RunSpec {
 
     /// Returns the same job for every node. The job has a `needed` script only if there are both preparations and
     /// steps.
-    func nodeJobs(_ steps: [PlaybookStep], after preparations: [PlaybookStep]) -> [String: NodePlaybookJob] {
+    func nodeJobs(_ steps: [PlaybookStep], after preparations: [PlaybookStep]) -> [String: NodePlaybookTask] {
         let needed = preparations.isEmpty || steps.isEmpty ? nil : "ask"
         return self.steps.keys.reduce(into: [:]) { jobs, name in
             let node = NodeSSHTarget(node: name, ssh: NodeSSHAddress(host: name, port: 22, user: "root"))
-            jobs[name] = NodePlaybookJob(
+            jobs[name] = NodePlaybookTask(
                 target: node,
                 needed: needed,
                 preparations: preparations,
@@ -48,7 +48,7 @@ extension RunRecord {
 }
 
 extension Node {
-    static func small(_ name: String) -> Node { Node(name: name, allocatable: Resources(cpu: 4000, pods: 10)) }
+    static func small(_ name: String) -> Node { Node(name: name, allocatable: ResourceAmounts(cpu: 4000, pods: 10)) }
 }
 
 extension Pod {
@@ -75,9 +75,13 @@ extension RunConclusion {
 
 extension RunEvent {
     static let firstWave = RunEvent.waveAdmitted(wave: 1, healthy: [])
-    static let patched = RunEvent.stepFinished(node: "a", step: 0, report: StepReport(name: "patch", outcome: .done))
+    static let patched = RunEvent.stepFinished(
+        node: "a",
+        step: 0,
+        report: PlaybookStepResult(name: "patch", outcome: .done)
+    )
 
     var isAdmission: Bool { if case .waveAdmitted = self { true } else { false } }
     var isCordon: Bool { if case .cordoned = self { true } else { false } }
-    var whyHeld: String? { if case .held(let reason) = self { reason } else { nil } }
+    var whyHeld: String? { if case .nodeStartsPaused(let reason) = self { reason } else { nil } }
 }

@@ -52,7 +52,12 @@ struct CrashRecoveryTests {
         for seed in 1...6 as ClosedRange<UInt64> {
             /// Returns the number of moved pods, which must be reported exactly once, and the number of crash points.
             func play(dyingAt crashPoint: Int?) throws -> (pods: Int, instants: Int) {
-                var voyage = RunSimulation(seed: seed, workers: 3, apps: 5, asking: Resources(cpu: 150_000, pods: 1))
+                var voyage = RunSimulation(
+                    seed: seed,
+                    workers: 3,
+                    apps: 5,
+                    asking: ResourceAmounts(cpu: 150_000, pods: 1)
+                )
                 voyage.outline.rebalances = true
                 if let crashPoint { try voyage.crash(at: crashPoint) }
                 let comment: Comment = "seed \(seed), death at \(crashPoint ?? 0)"
@@ -83,7 +88,7 @@ struct CrashRecoveryTests {
         for crashPoint in TestThoroughness.instants(to: 160, by: 11) {
             let voyage = try makeSimulation().crash(at: crashPoint)
             #expect(try voyage.runProcess(aborts: true) == .aborted)
-            let left = voyage.events.compactMap { if case .left(let node, _) = $0 { node } else { nil } }
+            let left = voyage.events.compactMap { if case .leftCordoned(let node, _) = $0 { node } else { nil } }
             #expect(voyage.cordoned.isSubset(of: voyage.externallyCordoned.union(left)), "death at \(crashPoint)")
         }
     }

@@ -131,7 +131,7 @@ actor FakeControl: ClusterMaintenanceAPI {
         return .gone
     }
 
-    func acquireLease(holder: String, duration: Duration) -> LeaseOutcome {
+    func acquireLease(holder: String, duration: Duration) -> LeaseAcquisitionResult {
         leaseHolder.map { .heldBy($0, renewed: nil) } ?? .held
     }
 
@@ -155,17 +155,17 @@ actor FakeControl: ClusterMaintenanceAPI {
 
 /// Fake machines whose steps end with the outcome that the test chooses.
 actor FakeShell: NodeShell {
-    private let outcome: StepReport.Outcome
+    private let outcome: PlaybookStepResult.Outcome
     private(set) var performed: [String] = []
     /// The node on which a step never ends by itself.
     private let stuck: String?
     private let endsWhenTold: Bool
     private let hanging = AsyncStream.makeStream(of: Void.self)
-    private let outcomes = AsyncStream.makeStream(of: StepReport.Outcome.self)
+    private let outcomes = AsyncStream.makeStream(of: PlaybookStepResult.Outcome.self)
     private let beforeScript: @Sendable (StepGuard) async throws -> Void
 
     init(
-        _ outcome: StepReport.Outcome = .done,
+        _ outcome: PlaybookStepResult.Outcome = .done,
         hangingOn stuck: String? = nil,
         endsWhenTold: Bool = false,
         beforeScript: @escaping @Sendable (StepGuard) async throws -> Void = { _ in }
@@ -180,8 +180,8 @@ actor FakeShell: NodeShell {
 
     func checkConnection(_ node: NodeSSHTarget) {}
 
-    func checkNeeded(script: String, on node: NodeSSHTarget, variables: [String: String]) -> StepReport {
-        StepReport(name: "needed", outcome: outcome)
+    func checkNeeded(script: String, on node: NodeSSHTarget, variables: [String: String]) -> PlaybookStepResult {
+        PlaybookStepResult(name: "needed", outcome: outcome)
     }
 
     func perform(
@@ -190,12 +190,12 @@ actor FakeShell: NodeShell {
         variables: [String: String],
         rebootTimeout: Duration,
         rebootedFrom: String?,
-        pass: StepGuard
-    ) async throws -> StepReport {
-        try await beforeScript(pass)
+        stepGuard: StepGuard
+    ) async throws -> PlaybookStepResult {
+        try await beforeScript(stepGuard)
         performed.append("\(node.node) \(step.name)")
-        func report(_ outcome: StepReport.Outcome) -> StepReport {
-            StepReport(name: step.name, outcome: outcome, failure: outcome == .failed ? "exit status 3" : nil)
+        func report(_ outcome: PlaybookStepResult.Outcome) -> PlaybookStepResult {
+            PlaybookStepResult(name: step.name, outcome: outcome, failure: outcome == .failed ? "exit status 3" : nil)
         }
         guard node.node == stuck else { return report(outcome) }
         hanging.continuation.yield()

@@ -9,13 +9,13 @@ import Testing
 /// Tests the checks that a run makes before it continues: gates and the etcd quorum.
 struct GateTests {
     /// Fake gates whose state depends on how many times they were checked.
-    private final class ScriptedGates: GateChecker {
+    private final class ScriptedGates: HealthGateChecker {
         let checkCount = Mutex(0)
         let isOpen: @Sendable (Int) -> Bool
 
         init(_ isOpen: @escaping @Sendable (Int) -> Bool) { self.isOpen = isOpen }
 
-        func obstacle(at gate: GateSettings, variables: [String: String], in cluster: Cluster?) -> String? {
+        func obstacle(at gate: HealthGateSettings, variables: [String: String], in cluster: Cluster?) -> String? {
             checkCount.withLock { looks in
                 looks += 1
                 return isOpen(looks) ? nil : "too many errors"
@@ -23,27 +23,31 @@ struct GateTests {
         }
     }
 
-    private func makeSimulation(_ names: GateNames, _ gates: ScriptedGates, stable: Duration = .zero) -> RunSimulation {
+    private func makeSimulation(
+        _ names: HealthGateNames,
+        _ gates: ScriptedGates,
+        stable: Duration = .zero
+    ) -> RunSimulation {
         var voyage = RunSimulation(seed: 2, workers: 2, apps: 2)
         (voyage.outline.gates, voyage.gates) = (names, gates)
         voyage.gateSettings = [
-            GateSettings(name: "errors", kind: .controlPlane, timeout: .seconds(60), stableFor: stable)
+            HealthGateSettings(name: "errors", kind: .controlPlane, timeout: .seconds(60), stableFor: stable)
         ]
         return voyage
     }
 
     @Test func `a gate that opens before its timeout only delays the run`() throws {
         let gates = ScriptedGates { $0 % 3 == 0 }
-        let names = GateNames(start: ["errors"], waves: ["errors"], nodes: ["errors"], end: ["errors"])
+        let names = HealthGateNames(start: ["errors"], waves: ["errors"], nodes: ["errors"], end: ["errors"])
         let events = try makeSimulation(names, gates).finish().events
-        let opened = events.compactMap { if case .gateOpened(_, let position) = $0 { position } else { nil } }
-        #expect(Set(opened) == [.campaign, .wave(1), .node("n001"), .wave(2), .node("n002"), .end])
+        let opened = events.compactMap { if case .gatePassed(_, let position) = $0 { position } else { nil } }
+        #expect(Set(opened) == [.start, .wave(1), .node("n001"), .wave(2), .node("n002"), .end])
         #expect(opened.filter { if case .wave = $0 { true } else { false } } == [.wave(1), .wave(2)])
         #expect(gates.checkCount.withLock { $0 } >= 15)
     }
 
     @Test func `a gate that stays closed halts the run before any cordon, and resume checks it again`() throws {
-        var voyage = makeSimulation(GateNames(waves: ["errors"]), ScriptedGates { _ in false })
+        var voyage = makeSimulation(HealthGateNames(waves: ["errors"]), ScriptedGates { _ in false })
         #expect(try voyage.runProcess()?.whyHalted?.contains("too many errors") == true)
         #expect(voyage.events.allSatisfy { !$0.isCordon })
         voyage.gates = ScriptedGates { _ in true }
@@ -51,7 +55,7 @@ struct GateTests {
     }
 
     @Test func `a node stays cordoned until its gate opens`() throws {
-        var voyage = makeSimulation(GateNames(nodes: ["errors"]), ScriptedGates { _ in false })
+        var voyage = makeSimulation(HealthGateNames(nodes: ["errors"]), ScriptedGates { _ in false })
         #expect(try voyage.runProcess()?.whyHalted != nil)
         #expect(voyage.cordoned.contains("n001"))
         voyage.gates = ScriptedGates { _ in true }
@@ -60,13 +64,13 @@ struct GateTests {
 
     @Test func `a gate must stay open without interruption for its stable time`() throws {
         let gates = ScriptedGates { $0 != 3 }
-        try makeSimulation(GateNames(start: ["errors"]), gates, stable: .seconds(20)).finish()
+        try makeSimulation(HealthGateNames(start: ["errors"]), gates, stable: .seconds(20)).finish()
         // Two open checks, one closed check, then a check every 5 seconds for 20 seconds.
         #expect(gates.checkCount.withLock { $0 } == 8)
     }
 
     @Test func `a run recovers from a crash during a gate check`() throws {
-        let names = GateNames(start: ["errors"], waves: ["errors"], nodes: ["errors"])
+        let names = HealthGateNames(start: ["errors"], waves: ["errors"], nodes: ["errors"])
         for death in stride(from: 1, through: 120, by: 9) {
             try makeSimulation(names, ScriptedGates { $0 % 2 == 0 }).crash(at: death).finish("death at \(death)")
         }

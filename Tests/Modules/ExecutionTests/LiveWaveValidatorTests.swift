@@ -14,7 +14,7 @@ struct LiveWaveValidatorTests {
     private func cluster(_ loads: [Int64]) -> Cluster {
         let names = loads.indices.map { "n-\($0 + 1)" }
         var pods = names.map { Pod.only(of: "of-\($0)", on: $0) }
-        for index in pods.indices { pods[index].requests = Resources(cpu: loads[index], pods: 1) }
+        for index in pods.indices { pods[index].requests = ResourceAmounts(cpu: loads[index], pods: 1) }
         return Cluster(names.map(Node.small), singles: pods)
     }
 
@@ -29,7 +29,7 @@ struct LiveWaveValidatorTests {
             time: ManualClock(),
             drainAhead: extra
         )
-        let request = EarlyNodeStartValidationInput(
+        let request = EarlyStartInput(
             candidates: next,
             cordoned: out,
             draining: out,
@@ -69,7 +69,7 @@ struct LiveWaveValidatorTests {
         }
         let workloads = pods.prefix(1).compactMap(\.workload).map { Workload(id: $0, replicas: 2) }
         let (policy, campaign) = (MaintenancePolicy(maxOut: .count(2)), PlanRequest(purpose: .maintenance))
-        let request = EarlyNodeStartValidationInput(
+        let request = EarlyStartInput(
             candidates: ["n-2"],
             cordoned: ["n-1"],
             draining: [],

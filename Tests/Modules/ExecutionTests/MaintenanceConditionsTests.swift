@@ -36,7 +36,7 @@ struct MaintenanceConditionsTests {
         }
     }
 
-    private static let start = RunEvent.takenUp(
+    private static let start = RunEvent.sessionStarted(
         by: RunSession(user: "ops@a", process: 1, release: "1", plan: "", steps: [])
     )
     private let draining: [RunEvent] = [Self.start, .firstWave, .cordoned(node: "a")]

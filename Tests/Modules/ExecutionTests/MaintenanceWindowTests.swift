@@ -47,7 +47,9 @@ struct MaintenanceWindowTests {
         let zone = try #require(TimeZoneTable(systemZone: row.zone, from: now))
         let clock = row.hours.split { !$0.isNumber }.compactMap { Int($0) }
         let (opens, closes) = (clock[0] * 60 + clock[1], clock[2] * 60 + clock[3])
-        let schedule = WindowSchedule([MaintenanceWindow(days: row.days, start: opens, end: closes, zone: zone)])
+        let schedule = MaintenanceWindowSchedule([
+            MaintenanceWindow(days: row.days, start: opens, end: closes, zone: zone)
+        ])
         let start = schedule.start(for: .seconds(60 * row.minutes), from: now)
         #expect(try start == row.start.map(instant))
         if let start { #expect(schedule.closing(after: start).map { $0 > start } == true) }
@@ -61,7 +63,9 @@ struct MaintenanceWindowTests {
     func `over two years, a daily window opens once a day and has a plausible length`(name: String) throws {
         let start = try instant("2026-01-01T00:00")
         let zone = try #require(TimeZoneTable(systemZone: name, from: start))
-        let schedule = WindowSchedule([MaintenanceWindow(days: Self.everyDay, start: 60, end: 300, zone: zone)])
+        let schedule = MaintenanceWindowSchedule([
+            MaintenanceWindow(days: Self.everyDay, start: 60, end: 300, zone: zone)
+        ])
         var (now, openings) = (start, 0)
         while now < start + .seconds(720 * 86_400) {
             let opens = try #require(schedule.start(for: .seconds(60), from: now))
@@ -73,14 +77,14 @@ struct MaintenanceWindowTests {
     }
 
     @Test func `the calendar assigns the waves of a plan to window openings`() throws {
-        let schedule = WindowSchedule([MaintenanceWindow(days: [6], start: 60, end: 300, zone: .utc)])
+        let schedule = MaintenanceWindowSchedule([MaintenanceWindow(days: [6], start: 60, end: 300, zone: .utc)])
         let (hour, now) = (Duration.seconds(3600), try instant("2026-12-17T08:00"))
         let waves = (1...5).map { (number: $0, time: hour, soak: $0 == 1 ? hour : Duration.zero) }
-        let openings = WindowCalendar(schedule, waves: waves, from: now).openings
+        let openings = MaintenanceWindowCalendar(schedule, waves: waves, from: now).openings
         #expect(openings.map(\.waves) == [[1, 2, 3], [4, 5]])
         #expect(openings.map { schedule.text($0.start) } == ["Sat 2026-12-19 01:00 UTC", "Sat 2026-12-26 01:00 UTC"])
         let long = waves + [(number: 6, time: hour * 5, soak: .zero)]
-        #expect(WindowCalendar(schedule, waves: long, from: now).firstOversizedWave == 6)
+        #expect(MaintenanceWindowCalendar(schedule, waves: long, from: now).firstOversizedWave == 6)
     }
 
     // MARK: Runs, which begin on Friday 2027-01-15 at 08:00 UTC
@@ -136,7 +140,7 @@ struct MaintenanceWindowTests {
     // MARK: Nodes that are out when a window closes
 
     /// Returns a run with one-hour windows at 08:00 and 10:00. On the first node, the first step takes 90 minutes.
-    private func overrunning(_ policy: WindowClosePolicy) -> RunSimulation {
+    private func overrunning(_ policy: MaintenanceWindowEndPolicy) -> RunSimulation {
         var voyage = RunSimulation(seed: 6, workers: 4, apps: 3, waveSize: 2)
         voyage.setWindows(daily: 480..<540, 600..<660, maintenanceSeconds: 1200)
         voyage.outline.onWindowClose = policy

@@ -13,13 +13,13 @@ struct NodeStatusTextTests {
         let service: [RunEvent] = [.firstWave, .cordoned(node: "a"), .drained(node: "a"), .patched]
         let next = "cordoned and drained; step 2 of 2, \u{201C}restart\u{201D} is next"
         #expect(statusText("a", [["a"]], service) == "\(next), and may have begun")
-        let stop: [RunEvent] = [.interrupted, .hurried, .halted(reason: "interrupted")]
+        let stop: [RunEvent] = [.interrupted, .quickStopRequested, .halted(reason: "interrupted")]
         #expect(statusText("a", [["a"]], service + stop) == next)
     }
 
     @Test func `a wave keeps its number when the nodes of an earlier wave have started early`() {
         let early: [RunEvent] = [
-            .firstWave, .joined(node: "b", healthy: []), .cordoned(node: "a"), .cordoned(node: "b"),
+            .firstWave, .startedEarly(node: "b", healthy: []), .cordoned(node: "a"), .cordoned(node: "b"),
         ]
         let served = ["a", "b"].flatMap { node -> [RunEvent] in
             [.drained(node: node), .verified(node: node), .uncordoned(node: node)]

@@ -131,20 +131,20 @@ struct RunCheckpointTests {
             digest.add(RecordedEvent(at: now, event: event), in: rollout.wave)
             rollout.apply(event, at: now)
         }
-        let lists = PlaybookStepNamesForNodes.lists(of: outline.steps)
-        add(.takenUp(by: RunSession(user: "ops@laptop", process: 1, release: "1", plan: "abc", steps: lists)))
+        let lists = NodeGroupSteps.lists(of: outline.steps)
+        add(.sessionStarted(by: RunSession(user: "ops@laptop", process: 1, release: "1", plan: "abc", steps: lists)))
         var largest = 0
         for (index, nodes) in waves.enumerated() {
             let coming = waves[(index + 1)...].flatMap { $0 }
             add(.steering(nodes: coming + nodes))
-            add(.steered(nodes: coming, trouble: nil))
+            add(.steered(nodes: coming, failure: nil))
             add(.waveAdmitted(wave: index + 1, healthy: health))
             for node in nodes {
                 add(.cordoned(node: node))
                 add(.drained(node: node))
                 for (step, name) in ["drain", "upgrade", "reboot"].enumerated() {
                     let output = String(repeating: "a long story ", count: 200)
-                    let report = StepReport(name: name, outcome: .done, output: output)
+                    let report = PlaybookStepResult(name: name, outcome: .done, output: output)
                     add(.stepFinished(node: node, step: step, report: report))
                 }
                 add(.verified(node: node))

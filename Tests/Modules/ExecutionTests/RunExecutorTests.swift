@@ -232,6 +232,6 @@ struct RunExecutorTests {
         let rig = steering(unmarkable: ["b"])
         #expect(try await rig.makeExecutor().run() == .finished)
         let failure = "b could not be marked: patch nodes is forbidden"
-        #expect(await rig.journal.events.contains(.steered(nodes: ["b", "c"], trouble: failure)))
+        #expect(await rig.journal.events.contains(.steered(nodes: ["b", "c"], failure: failure)))
     }
 }

@@ -20,7 +20,7 @@ struct RunPaceTests {
             .safe()
         }
 
-        func earlyStarts(for request: EarlyNodeStartValidationInput, in cluster: Cluster) -> [EarlyStart] {
+        func earlyStarts(for request: EarlyStartInput, in cluster: Cluster) -> [EarlyStart] {
             request.candidates.prefix(max(0, maxOut - request.cordoned.count)).map { EarlyStart(node: $0) }
         }
     }
@@ -94,7 +94,7 @@ struct RunPaceTests {
     @Test func `no node starts early outside the maintenance windows`() throws {
         // Simulated runs start at 08:00 UTC.
         let simulation = try makeSimulation { $0.setWindows(daily: 480..<490, maintenanceSeconds: 240) }.finish()
-        for moment in simulation.moments(of: { if case .joined = $0 { true } else { $0.isAdmission } }) {
+        for moment in simulation.moments(of: { if case .startedEarly = $0 { true } else { $0.isAdmission } }) {
             #expect(simulation.outline.windows.start(for: .seconds(300), from: moment) == moment)
         }
     }

@@ -22,7 +22,7 @@ struct WaitReasonTests {
         mutating func take(_ news: RunUpdate) {
             switch news {
             case .event(let event, let instant):
-                if case .held = event { return }
+                if case .nodeStartsPaused = event { return }
                 checkPause(at: instant, before: event)
                 last = instant
                 // An event about a single pod does not end the wait of its node.

@@ -11,27 +11,27 @@ struct WaitReportThrottleTests {
     private let blind = RunWaitReason.unreadable(reason: "refused")
 
     @Test func `the same wait is reported at once and then every minute`() {
-        var notice = WaitReportThrottle()
+        var notice = WaitMessageThrottle()
         let reported = (0...70).filter { notice.isDue(spent, at: start + .seconds($0 * 2)) }
         #expect(reported == [0, 30, 60])
     }
 
     @Test func `a changed reason is reported sooner, but not at every check`() {
-        var notice = WaitReportThrottle()
+        var notice = WaitMessageThrottle()
         let reasons = [spent, fewer]
         let reported = (0...14).filter { notice.isDue(reasons[$0 % 2], at: start + .seconds($0 * 2)) }
         #expect(reported == [0, 5, 10])
     }
 
     @Test func `a different wave or a different kind of wait is reported at once`() {
-        var notice = WaitReportThrottle()
+        var notice = WaitMessageThrottle()
         let waits = [spent, blind, .unproven(wave: 2, reason: "web is spent", until: nil)]
         let reported = waits.filter { notice.isDue($0, at: start) }
         #expect(reported == waits)
     }
 
     @Test func `the wait of one node is reported at once and then every five minutes`() {
-        var notice = WaitReportThrottle()
+        var notice = WaitMessageThrottle()
         let leaving = RunWaitReason.node("n-1", reason: "shop/web-1 is ending", until: nil)
         let reported = (0...300).filter { notice.isDue(leaving, at: start + .seconds($0 * 2)) }
         #expect(reported == [0, 150, 300])
@@ -42,7 +42,7 @@ struct WaitReportThrottleTests {
     }
 
     @Test func `a wait that has ended is not reported again`() {
-        var notice = WaitReportThrottle()
+        var notice = WaitMessageThrottle()
         _ = notice.isDue(blind, at: start)
         notice.watchRestored()
         #expect(notice.current.isEmpty)

@@ -8,7 +8,7 @@ import Testing
 struct ReleasePageTests {
     @Test func `the releases page matches the release tables`() throws {
         let page = Project.file("docs/releases.md")
-        let text = Self.page(ReleaseTable.kubernetes.facts, AddOnTable.standard.addOns)
+        let text = Self.page(ReleaseChangeTable.kubernetes.facts, AddOnTable.standard.addOns)
         if ProcessInfo.processInfo.environment["EVENKEEL_RECORD"] != nil {
             try text.write(to: page, atomically: true, encoding: .utf8)
         }
@@ -23,7 +23,7 @@ struct ReleasePageTests {
             `evenkeel plan upgrade` looks for all of this in your cluster, for each release on the way. What would not start is an
             obstacle, and the rest is a warning. `evenkeel doctor` does the same for the next two releases.
 
-            Evenkeel knows releases up to 1.\(ReleaseTable.kubernetes.lastKnownMinor), whose facts come from a preview. For later ones it has only some announced
+            Evenkeel knows releases up to 1.\(ReleaseChangeTable.kubernetes.lastKnownMinor), whose facts come from a preview. For later ones it has only some announced
             removals, so a plan to such a release gets the warning `not-checked`.
 
             \(minors.map(section).joined(separator: "\n\n"))

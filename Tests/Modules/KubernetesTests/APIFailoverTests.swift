@@ -8,7 +8,7 @@ import Testing
 /// Tests several routes to one cluster, and routes through another machine.
 struct APIFailoverTests {
     /// A route through another machine, which the test can break.
-    private final class FakeTunnelRoute: APIRoute, APIConnection {
+    private final class FakeTunnelRoute: APIServerRoute, APIConnection {
         let config: Kubeconfig
         let address: APIAddress?
         let name = "gate"
@@ -39,7 +39,7 @@ struct APIFailoverTests {
     /// - Returns: the reasons why routes were skipped.
     @discardableResult
     private func use(
-        _ routes: [any APIRoute],
+        _ routes: [any APIServerRoute],
         _ body: (KubernetesClient) async throws -> Void = { _ in }
     ) async throws
         -> [String]
@@ -52,7 +52,7 @@ struct APIFailoverTests {
     }
 
     private func connect(
-        _ routes: [any APIRoute],
+        _ routes: [any APIServerRoute],
         note: @escaping @Sendable (String) -> Void
     ) async throws -> KubernetesClient {
         try await .connect(by: routes, userAgent: "test", time: AutoAdvancingClock(), jitter: { 1 }, onFailover: note)

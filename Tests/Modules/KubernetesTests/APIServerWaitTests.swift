@@ -16,15 +16,15 @@ final class APIServerWaitTests: Sendable {
 
     private var waited: Double { time.waits.reduce(.zero, +).seconds }
 
-    private func wait() -> APIServerWait {
-        APIServerWait(run: "run-1", steps: ["cp-1": "upgrade"], time: time) { note in
+    private func wait() -> APIServerWaiter {
+        APIServerWaiter(run: "run-1", steps: ["cp-1": "upgrade"], time: time) { note in
             self.notes.withLock { $0.append(note) }
         }
     }
 
     private func connect<Value>(
         _ config: Kubeconfig,
-        _ wait: APIServerWait? = nil,
+        _ wait: APIServerWaiter? = nil,
         _ body: (KubernetesClient) async throws -> Value
     ) async throws -> Value {
         let client = try await KubernetesClient.connect(

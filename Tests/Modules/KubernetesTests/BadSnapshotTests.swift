@@ -104,14 +104,14 @@ struct BadSnapshotTests {
     }
 
     @Test(arguments: [
-        (#""cpu":"1500m","memory":"1.5Gi""#, Resources(cpu: 1500, memory: 3 << 29, pods: 1)),
-        (#""cpu":"1e3","ephemeral-storage":"12e-3""#, Resources(cpu: 1_000_000, ephemeralStorage: 1, pods: 1)),
-        (#""cpu":0.5,"memory":1e3"#, Resources(cpu: 500, memory: 1000, pods: 1)),
-        (#""memory":"100E""#, Resources(memory: Resources.maxAmount, pods: 1)),
-        (#""x.y/z":"9223372036854775807""#, Resources(pods: 1, extended: ["x.y/z": Resources.maxAmount])),
-        (#""cpu":null"#, Resources(pods: 1)),
+        (#""cpu":"1500m","memory":"1.5Gi""#, ResourceAmounts(cpu: 1500, memory: 3 << 29, pods: 1)),
+        (#""cpu":"1e3","ephemeral-storage":"12e-3""#, ResourceAmounts(cpu: 1_000_000, ephemeralStorage: 1, pods: 1)),
+        (#""cpu":0.5,"memory":1e3"#, ResourceAmounts(cpu: 500, memory: 1000, pods: 1)),
+        (#""memory":"100E""#, ResourceAmounts(memory: ResourceAmounts.maxAmount, pods: 1)),
+        (#""x.y/z":"9223372036854775807""#, ResourceAmounts(pods: 1, extended: ["x.y/z": ResourceAmounts.maxAmount])),
+        (#""cpu":null"#, ResourceAmounts(pods: 1)),
     ])
-    func `valid quantities are read, and huge ones are capped`(list: String, expected: Resources) throws {
+    func `valid quantities are read, and huge ones are capped`(list: String, expected: ResourceAmounts) throws {
         #expect(try read(Self.podRequesting(list)).pods.map(\.requests) == [expected])
     }
 

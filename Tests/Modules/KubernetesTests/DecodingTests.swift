@@ -18,8 +18,8 @@ struct DecodingTests {
 
     @Test func `a node is decoded with all fields that a run needs`() throws {
         let node = try readNode(Self.node)
-        var has = Resources(cpu: 3920, memory: 8 << 30, ephemeralStorage: 1 << 30, pods: 110)
-        has += Resources(extended: ["nvidia.com/gpu": 2])
+        var has = ResourceAmounts(cpu: 3920, memory: 8 << 30, ephemeralStorage: 1 << 30, pods: 110)
+        has += ResourceAmounts(extended: ["nvidia.com/gpu": 2])
         var expected = Node(name: "n1", uid: "u1", resourceVersion: "7", labels: ["pool": "gpu"], allocatable: has)
         expected.taints = [Taint(key: "a", value: "b", effect: .noSchedule)]
         (expected.unschedulable, expected.cordonOwner, expected.ready) = (true, "run-1", true)

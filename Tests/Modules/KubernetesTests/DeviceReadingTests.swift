@@ -68,7 +68,7 @@ struct DeviceReadingTests {
     }
 
     @Test func `a pod's devices are reported once its claim is known`() throws {
-        let tracer = WatchEventMapper(ObjectCollector())
+        let tracer = WatchEventMapper(KubernetesObjectCollector())
         let unknown = DeviceInventory(uncounted: [id: "its ResourceClaim a/one is not known"], areKnown: false)
         #expect(try tracer.receive("Pod", pod).last == .devices(unknown))
         try tracer.receive("DeviceClass", gpu)

@@ -39,7 +39,7 @@ struct EvictionTests {
     }
 
     private static func spent(_ text: String) -> EvictionOutcome {
-        .budgetSpent(message: "The disruption budget " + text)
+        .blockedByBudget(message: "The disruption budget " + text)
     }
     private static let twice =
         "This pod has more than one PodDisruptionBudget, which the eviction subresource does not support."
@@ -51,8 +51,8 @@ struct EvictionTests {
         ("07-budget-spent", spent("kafka needs 4 healthy pods and has 4 currently")),
         ("21-unhealthy-IfHealthyBudget-429", spent("fraud needs 1 healthy pods and has 0 currently")),
         ("31-controller-stopped", spent("api does not allow evicting pods currently")),
-        ("30-pdb-brand-new-no-status", .budgetNotCounted(retryAfter: .seconds(10))),
-        ("26-budget-on-jobs", .budgetNotCounted(retryAfter: .seconds(10))),
+        ("30-pdb-brand-new-no-status", .budgetNotProcessed(retryAfter: .seconds(10))),
+        ("26-budget-on-jobs", .budgetNotProcessed(retryAfter: .seconds(10))),
         ("overloaded-text", .overloaded(retryAfter: .seconds(1))), ("06-two-pdbs-500", .impossible(message: twice)),
         ("32-terminating-namespace", .namespaceTerminating),
     ]
@@ -69,7 +69,7 @@ struct EvictionTests {
             {"kind":"Status","reason":"Forbidden","message":\(quoted(message)),"code":403,
             "details":{"name":"api","group":"policy","kind":"poddisruptionbudget"}}
             """
-        #expect(try await evict(.json(answer, status: 403)).value == .budgetSpent(message: message))
+        #expect(try await evict(.json(answer, status: 403)).value == .blockedByBudget(message: message))
     }
 
     @Test func `a 429 that names no PDB means that the server is overloaded`() async throws {

@@ -93,7 +93,7 @@ struct FuzzTests {
     /// Reads the bytes. Any error other than the reader's own errors fails the test.
     private static func read(_ bytes: [UInt8]) {
         do {
-            var collector = ObjectCollector()
+            var collector = KubernetesObjectCollector()
             try bytes.withUnsafeBytes { try SnapshotReader.read($0, "seed", into: &collector) }
             _ = collector.cluster()
         } catch is SnapshotError {

@@ -84,7 +84,7 @@ struct KubeconfigTests {
         #expect(config.withholdsCredentials)
         let secure = try load(Self.config(user: user))
         #expect(!secure.withholdsCredentials)
-        let other = try #require(secure.routes(to: ["http://h2"]).first as? DirectRoute)
+        let other = try #require(secure.routes(to: ["http://h2"]).first as? DirectAPIServerRoute)
         #expect(other.config.withholdsCredentials && other.config.token == nil)
     }
 
@@ -110,7 +110,10 @@ struct KubeconfigTests {
         ("https://kim:s3cr3t@h:1/x@y", "https://h:1/x@y"), ("https://h/x@y", "https://h/x@y"), ("h6443", "h6443"),
     ])
     func `a server's display name is its URL without user and password`(server: String, name: String) {
-        #expect(DirectRoute(config: Kubeconfig(context: "c", server: server, skipsVerification: false)).name == name)
+        #expect(
+            DirectAPIServerRoute(config: Kubeconfig(context: "c", server: server, skipsVerification: false)).name
+                == name
+        )
     }
 
     @Test func `with several files the first definition wins, and a single file must exist`() throws {

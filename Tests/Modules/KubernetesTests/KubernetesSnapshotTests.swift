@@ -125,7 +125,7 @@ struct KubernetesSnapshotTests {
     }
 
     @Test func `a snapshot keeps which kinds could not be listed and which APIs are in use`() throws {
-        var collector = ObjectCollector(keepsObjects: true)
+        var collector = KubernetesObjectCollector(keepsObjects: true)
         collector.notes = [.notPermitted(kind: "csinodes"), .notServed(kind: "leases")]
         collector.evidence.deprecatedAPIs = [
             DeprecatedAPI(name: "policy/v1beta1 poddisruptionbudgets", removedIn: "1.25")
@@ -134,7 +134,7 @@ struct KubernetesSnapshotTests {
         collector.evidence.addOns = [RunningAddOn(name: "Cilium", release: nil, shippedBy: "rke2")]
         collector.kinds = ["Node", "Pod"]
         let taken = KubernetesSnapshot(collector)
-        var again = ObjectCollector()
+        var again = KubernetesObjectCollector()
         let file = try taken.file(serverVersion: Version(major: 1, minor: 31, patch: 2))
         try file.withUnsafeBytes { try SnapshotReader.read($0, "taken", into: &again) }
         #expect(again.notes == collector.notes)

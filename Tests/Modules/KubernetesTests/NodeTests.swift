@@ -22,10 +22,10 @@ struct NodeTests {
         ("open", [node()], [done], .cordoned, [7]),
         ("gone", [], [], .gone, []),
         ("ours", [node(cordoned: true, by: "run-1")], [], .alreadyOurs, []),
-        ("another run's", [node(cordoned: true, by: "run-0")], [], .foreign(owner: "run-0"), []),
-        ("a person's", [node(cordoned: true)], [], .foreign(owner: nil), []),
+        ("another run's", [node(cordoned: true, by: "run-0")], [], .cordonedByOther(owner: "run-0"), []),
+        ("a person's", [node(cordoned: true)], [], .cordonedByOther(owner: nil), []),
         ("read again after a conflict", [node(), node(version: 8)], [.conflict, done], .cordoned, [7, 8]),
-        ("a conflict shows a cordon", [node(), node(cordoned: true)], [.conflict], .foreign(owner: nil), [7]),
+        ("a conflict shows a cordon", [node(), node(cordoned: true)], [.conflict], .cordonedByOther(owner: nil), [7]),
         ("read again after a 504", [node(), node(cordoned: true, by: "run-1")], [.timeout], .alreadyOurs, [7]),
         ("conflicts without end are given up", [node()], [.conflict], nil, Array(repeating: 7, count: 8)),
     ]
@@ -50,7 +50,7 @@ struct NodeTests {
     private static let unsigned = #"{"metadata":{"resourceVersion":"7","annotations":{"evenkeel.io/cordoned-by":null}}"#
     private static let uncordons: [(String, [StubResponse], UncordonOutcome, [String])] = [
         ("ours", [node(cordoned: true, by: "run-1")], .uncordoned, [unsigned + #","spec":{"unschedulable":null}}"#]),
-        ("another run's", [node(cordoned: true, by: "run-0")], .foreign(owner: "run-0"), []),
+        ("another run's", [node(cordoned: true, by: "run-0")], .cordonedByOther(owner: "run-0"), []),
         ("a name that was left behind", [node(by: "run-1")], .nothingToDo, [unsigned + "}"]),
         ("open", [node()], .nothingToDo, []), ("gone", [], .nothingToDo, []),
     ]

@@ -102,7 +102,7 @@ struct ObserveTests {
             StubResponse.list("ResourceQuota", [object("team", spec: #""hard":{"pods":"\#($0)"}"#)])
         }
         let call = try await observe(2, ["GET /api/v1/resourcequotas": lists, Self.watch: [.stream([])]])
-        let raised = ClusterChange.quotas([PodQuota(namespace: "a", name: "team", limits: ["pods": 9])])
+        let raised = ClusterChange.quotas([PodResourceQuota(namespace: "a", name: "team", limits: ["pods": 9])])
         #expect(try call.value == ["snapshot ", "\(raised)"])
     }
 

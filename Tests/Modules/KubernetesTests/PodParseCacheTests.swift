@@ -44,7 +44,7 @@ struct PodParseCacheTests {
         let text = Array(pods.joined(separator: " ").utf8)
         return text.withUnsafeBufferPointer { buffer in
             var cursor = JSONCursor(buffer)
-            let shared = ParseCache()
+            let shared = JSONParseCache()
             var last = ParsedPodResult()
             do {
                 for _ in pods {
@@ -114,7 +114,7 @@ struct PodParseCacheTests {
         let text = Array([Self.first, other, grown].joined(separator: "\n").utf8)
         let pods = try text.withUnsafeBufferPointer { buffer in
             var cursor = JSONCursor(buffer)
-            let shared = ParseCache()
+            let shared = JSONParseCache()
             return try (0..<3).map { _ in try shared.pod(&cursor).0 }
         }
         #expect(pods.map(\.node) == ["node-1", "node-22", "node-22"])

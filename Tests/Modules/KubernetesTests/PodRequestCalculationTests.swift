@@ -13,7 +13,7 @@ struct PodRequestCalculationTests {
         return #""\#(key)":[\#(items.joined(separator: ","))]"#
     }
 
-    private func requests(_ spec: String, status: String = "") throws -> Resources {
+    private func requests(_ spec: String, status: String = "") throws -> ResourceAmounts {
         try readPod(#"{"metadata":{},"spec":{\#(spec)},"status":{\#(status)}}"#).requests
     }
 
@@ -32,7 +32,7 @@ struct PodRequestCalculationTests {
         cpu: Int64
     ) throws {
         let spec = Self.list(main, "containers") + "," + Self.list(initial, "initContainers")
-        #expect(try requests(spec) == Resources(cpu: cpu, pods: 1))
+        #expect(try requests(spec) == ResourceAmounts(cpu: cpu, pods: 1))
     }
 
     private static let small = list(["300m"], "containers")
@@ -57,12 +57,12 @@ struct PodRequestCalculationTests {
         cpu: Int64,
         memory: Int64
     ) throws {
-        #expect(try requests(spec) == Resources(cpu: cpu, memory: memory, pods: 1))
+        #expect(try requests(spec) == ResourceAmounts(cpu: cpu, memory: memory, pods: 1))
     }
 
     @Test func `extended resources may be stated as limits alone`() throws {
         let spec = Self.one(#""limits":{"nvidia.com/gpu":"2","cpu":"4"},"requests":{"cpu":"1"}"#)
-        #expect(try requests(spec) == Resources(cpu: 1000, pods: 1, extended: ["nvidia.com/gpu": 2]))
+        #expect(try requests(spec) == ResourceAmounts(cpu: 1000, pods: 1, extended: ["nvidia.com/gpu": 2]))
     }
 
     // MARK: Resizing in place: `determineContainerReqs` and `podRequests` of `k8s.io/component-helpers/resource`

@@ -87,8 +87,10 @@ struct ProbePodTests {
     @Test func `lists and watches leave the probe pod out, but no other pod with its label`() throws {
         let probe = ProbePod.manifest(on: "n1", image: "pause")
         let other = probe.replacing("evenkeel-probe-n1", with: "other")
-        #expect(try ObjectCollector(reading: [("Pod", probe), ("Pod", other)]).pods.map(\.id.name) == ["other"])
-        #expect(try WatchEventMapper(ObjectCollector()).receive("Pod", probe).isEmpty)
+        #expect(
+            try KubernetesObjectCollector(reading: [("Pod", probe), ("Pod", other)]).pods.map(\.id.name) == ["other"]
+        )
+        #expect(try WatchEventMapper(KubernetesObjectCollector()).receive("Pod", probe).isEmpty)
     }
 
     @Test func `a Pending pod with an address is known to have its network`() throws {

@@ -77,7 +77,7 @@ struct RecordingTests {
         }
     }
 
-    private static let kinds = Dictionary(grouping: WatchedKind.all(policyVersion: "policy/v1"), by: \.path)
+    private static let kinds = Dictionary(grouping: WatchedResourceKind.all(policyVersion: "policy/v1"), by: \.path)
 
     private static func lease(_ exchange: RecordedAPIExchange, isNew: Bool) async throws -> String {
         let path = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases"
@@ -159,8 +159,8 @@ struct RecordingTests {
         switch outcome {
         case .admitted: "admitted"
         case .gone: "gone"
-        case .budgetSpent(let message): "budget spent: \(message)"
-        case .budgetNotCounted(let pause): "budget not counted, again after \(pause)"
+        case .blockedByBudget(let message): "budget spent: \(message)"
+        case .budgetNotProcessed(let pause): "budget not counted, again after \(pause)"
         case .overloaded(let pause): "server overloaded, again after \(pause)"
         case .denied(let message): "denied: \(message)"
         case .impossible: "impossible for ever"

@@ -15,7 +15,7 @@ struct StartFirstReadingTests {
     {
         let (inContainer, inPod) = pod.hasPrefix(",\"ports") ? (pod, "") : ("", pod)
         let spec = #""nodeName":"n1","containers":[{"name":"c","image":"i"\#(inContainer)}]\#(inPod)"#
-        var collector = try ObjectCollector(reading: [
+        var collector = try KubernetesObjectCollector(reading: [
             ("Deployment", object("solo", metadata, spec: #""selector":{}"# + deployment)),
             ("ReplicaSet", object("solo-5d4f", owner("Deployment", "solo"), spec: #""replicas":1"#)),
             ("Pod", object("solo-5d4f-x", #""labels":{"app":"solo"}"#, owner("ReplicaSet", "solo-5d4f"), spec: spec)),

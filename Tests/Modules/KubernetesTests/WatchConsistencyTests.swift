@@ -19,7 +19,7 @@ struct WatchConsistencyTests {
             if step % 5 == 0 {
                 // Simulate changes that the watch has missed.
                 for _ in 0..<3 { _ = world.change(kind) }
-                changes = mapper.changes(relisting: ObjectType(kind: kind), try world.listed(kind))
+                changes = mapper.changes(relisting: KubernetesObjectType(kind: kind), try world.listed(kind))
             } else {
                 let (json, gone) = world.change(kind)
                 changes = try mapper.receive(kind, json, gone: gone)
@@ -49,9 +49,11 @@ struct WatchConsistencyTests {
         let pod = object("p", owner("ReplicaSet", "set"), spec: #""containers":[{"name":"c"}]"#)
         let sets = [("ReplicaSet", object("set", owner("Deployment", "web"))), ("ReplicaSet", object("alone"))]
         let objects = [("Deployment", object("web", spec: "")), ("Pod", pod)] + sets
-        var live = try ObjectCollector(reading: objects).cluster()
-        for change in try WatchEventMapper(ObjectCollector(reading: objects)).receive(kind, json) { live.apply(change) }
-        let fresh = try ObjectCollector(reading: objects + [(kind, json)]).cluster()
+        var live = try KubernetesObjectCollector(reading: objects).cluster()
+        for change in try WatchEventMapper(KubernetesObjectCollector(reading: objects)).receive(kind, json) {
+            live.apply(change)
+        }
+        let fresh = try KubernetesObjectCollector(reading: objects + [(kind, json)]).cluster()
         #expect(live.differences(from: fresh) == [], "\(what)")
     }
 }
@@ -83,9 +85,9 @@ private struct RandomObjectStore {
     ]
 
     /// Lists the objects of one kind, or of all kinds.
-    func listed(_ only: String? = nil) throws -> ObjectCollector {
+    func listed(_ only: String? = nil) throws -> KubernetesObjectCollector {
         let all = objects.sorted { $0.key < $1.key }.flatMap { kind, named in named.values.sorted().map { (kind, $0) } }
-        return try ObjectCollector(reading: all.filter { only == nil || $0.0 == only })
+        return try KubernetesObjectCollector(reading: all.filter { only == nil || $0.0 == only })
     }
 
     mutating func someKind() -> String { pick(Self.names.keys.sorted() + ["Pod", "Pod", "ReplicaSet"]) }

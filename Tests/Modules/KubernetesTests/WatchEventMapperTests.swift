@@ -5,7 +5,7 @@ import Testing
 
 /// Tests how watch events of related objects are combined into cluster changes.
 struct WatchEventMapperTests {
-    private let mapper = WatchEventMapper(ObjectCollector())
+    private let mapper = WatchEventMapper(KubernetesObjectCollector())
     private let claim = ClaimID(namespace: "a", name: "c")
     private let pod = object("p", owner("ReplicaSet", "odd"))
 
@@ -44,15 +44,15 @@ struct WatchEventMapperTests {
 
     @Test(arguments: losses)
     func `a deletion is reported by the watch, or once by a new list`(kind: String, loss: ClusterChange) throws {
-        func listed(_ names: String...) throws -> ObjectCollector {
-            try ObjectCollector(reading: names.map { (kind, object($0, #""uid":"\#($0)-1""#)) })
+        func listed(_ names: String...) throws -> KubernetesObjectCollector {
+            try KubernetesObjectCollector(reading: names.map { (kind, object($0, #""uid":"\#($0)-1""#)) })
         }
         #expect(try mapper.receive(kind, object("x", #""uid":"x-1""#), gone: true) == [loss])
         let knowing = WatchEventMapper(try listed("x", "y"))
         let there = Set(try ["y", "z"].flatMap { try mapper.receive(kind, object($0, #""uid":"\#($0)-1""#)) })
-        let first = knowing.changes(relisting: ObjectType(kind: kind), try listed("y", "z"))
+        let first = knowing.changes(relisting: KubernetesObjectType(kind: kind), try listed("y", "z"))
         #expect(first.count == 3 && first.first == loss && Set(first.dropFirst()) == there)
-        let second = knowing.changes(relisting: ObjectType(kind: kind), try listed("y", "z"))
+        let second = knowing.changes(relisting: KubernetesObjectType(kind: kind), try listed("y", "z"))
         #expect(second.count == 2 && Set(second) == there)
     }
 
@@ -69,7 +69,7 @@ struct WatchEventMapperTests {
         listed: String,
         missing: Set<String>
     ) throws {
-        var collector = ObjectCollector()
+        var collector = KubernetesObjectCollector()
         collector.pods = [Pod(id: PodID(namespace: "a", name: "p"))]
         collector.pods[0].neverPulledImages = ["cam:1"]
         let json = #"{"metadata":{"name":"n"},"status":{"images":[{"names":["\#(listed)"]}]}}"#

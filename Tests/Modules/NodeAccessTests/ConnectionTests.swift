@@ -152,7 +152,7 @@ import Testing
                 if count == 3 { try node.write("", to: "go") }
                 if count >= 3 { try await wait { node.exists("done") } }
             }
-            #expect(try await node.perform(step, time: time) == StepReport(name: "s", outcome: .alreadyDone))
+            #expect(try await node.perform(step, time: time) == PlaybookStepResult(name: "s", outcome: .alreadyDone))
             #expect(try node.text("begun") + node.text("asked") == "begun\nasked\n")
             #expect(time.waits.count >= 3)
         }

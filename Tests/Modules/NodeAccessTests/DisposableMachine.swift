@@ -138,27 +138,27 @@ struct DisposableMachine: Sendable {
     func clearFailures() async throws { try await command("rm -f /fail/*") }
 
     /// Runs the steps for the machine's role in order until one fails, as a run does.
-    func perform(_ more: [String: String] = [:]) async throws -> [StepReport] {
+    func perform(_ more: [String: String] = [:]) async throws -> [PlaybookStepResult] {
         try await perform(playbook.steps(for: environment.role), more)
     }
 
     /// Runs the preparation steps, which come before any node leaves service.
-    func prepare(_ more: [String: String] = [:]) async throws -> [StepReport] {
+    func prepare(_ more: [String: String] = [:]) async throws -> [PlaybookStepResult] {
         try await perform(playbook.preparations(for: environment.role), more)
     }
 
     /// Runs the playbook's `needed` script, as a run does.
-    func needs(_ more: [String: String] = [:]) async throws -> StepReport {
+    func needs(_ more: [String: String] = [:]) async throws -> PlaybookStepResult {
         try await shell.checkNeeded(script: playbook.needed ?? "", on: node.target, variables: variables(more))
     }
 
     private func variables(_ more: [String: String]) throws -> [String: String] {
-        playbook.variables(environment, inputs: try playbook.resolveInputs(given: inputs.merging(more) { $1 }))
+        playbook.variables(environment, inputs: try playbook.resolveInputs(provided: inputs.merging(more) { $1 }))
     }
 
     /// Checks the machine as `plan --ssh` does.
     func preflight(_ more: [String: String] = [:]) async throws -> PlaybookPreflightResult {
-        let job = NodePreflightJob(
+        let job = NodePreflightTask(
             target: node.target,
             requires: playbook.requires,
             needed: playbook.needed,
@@ -170,8 +170,8 @@ struct DisposableMachine: Sendable {
         return try await shell.preflight(job)
     }
 
-    private func perform(_ steps: [PlaybookStep], _ more: [String: String]) async throws -> [StepReport] {
-        var reports: [StepReport] = []
+    private func perform(_ steps: [PlaybookStep], _ more: [String: String]) async throws -> [PlaybookStepResult] {
+        var reports: [PlaybookStepResult] = []
         for step in steps where reports.last?.outcome != .failed {
             reports.append(try await shell.perform(step, on: node.target, variables(more)))
         }
@@ -179,7 +179,7 @@ struct DisposableMachine: Sendable {
     }
 }
 
-extension [StepReport] {
+extension [PlaybookStepResult] {
     /// The name and outcome of each step, with the reason for a failure.
     var lines: [String] { map { "\($0.name): \($0.outcome)\($0.failure.map { " (\($0))" } ?? "")" } }
     /// The reason why the last step failed, with the end of its output. Nil if it did not fail.

@@ -71,7 +71,7 @@ struct EtcdGatewayTests {
     @Test func `a possible member blocks another node only if it has etcd and that etcd is down`() async throws {
         try await withMachine { machine in
             let nodes = ["cp-1", "cp-2"]
-            let cluster = Cluster(nodes: nodes.map { Node(name: $0, allocatable: Resources()) })
+            let cluster = Cluster(nodes: nodes.map { Node(name: $0, allocatable: ResourceAmounts()) })
             func obstacle() async throws -> String? {
                 let quorum = EtcdQuorumCheck(
                     nodes.map(machine.node.target),

@@ -24,7 +24,7 @@ import Testing
         var trace: String
         /// The expected waits, in seconds. The reboot timeout is 61 seconds.
         var waits: [Int] = []
-        var report = StepReport(name: "s", outcome: .done)
+        var report = PlaybookStepResult(name: "s", outcome: .done)
     }
 
     private static let boot: @Sendable (SSHTestNode) throws -> Void = { try $0.write("new", to: "boot") }
@@ -40,8 +40,8 @@ import Testing
         node.options.rebootCommand = "PATH='\(node.path("bin"))':$PATH\n\(SSHNodeShell.Options.defaultRebootScript)"
     }
 
-    private static func failed(_ failure: String, _ output: String = "") -> StepReport {
-        StepReport(name: "s", outcome: .failed, output: output, failure: failure)
+    private static func failed(_ failure: String, _ output: String = "") -> PlaybookStepResult {
+        PlaybookStepResult(name: "s", outcome: .failed, output: output, failure: failure)
     }
 
     private static let refused = failed(
@@ -102,7 +102,7 @@ import Testing
             testDescription: "a step that is already done reboots nothing",
             given: { _, step in step.check = "true" },
             trace: "",
-            report: StepReport(name: "s", outcome: .alreadyDone)
+            report: PlaybookStepResult(name: "s", outcome: .alreadyDone)
         ),
         RebootScenario(
             testDescription: "a boot id from before means nothing to a step without a reboot",
@@ -116,7 +116,7 @@ import Testing
             },
             trace: "run old told verify verify",
             waits: [2],
-            report: StepReport(name: "s", outcome: .done, attempts: 2)
+            report: PlaybookStepResult(name: "s", outcome: .done, attempts: 2)
         ),
         RebootScenario(
             testDescription: "a reboot command that fails is not waited for",
@@ -184,7 +184,7 @@ import Testing
                 time: time,
                 rebootTimeout: .seconds(61),
                 rebootedFrom: scenario.rebootedFrom,
-                pass: pass
+                stepGuard: pass
             )
             #expect(report == scenario.report)
             #expect(try node.text("trace").split(separator: "\n") == scenario.trace.split(separator: " "))
@@ -198,7 +198,7 @@ import Testing
         struct JournalFull: Error {}
         try await SSHTestNode.run { node async throws in
             let pass = StepGuard(willReboot: { _ in throw JournalFull() })
-            await #expect(throws: JournalFull.self) { try await node.perform(Self.step, pass: pass) }
+            await #expect(throws: JournalFull.self) { try await node.perform(Self.step, stepGuard: pass) }
             #expect(try node.text("boot") == "old\n")
             node.options.hostKeys = .strict(KnownHosts(text: "* \(try node.host.publicKey("stranger"))"))
             let time = AutoAdvancingClock()

@@ -116,8 +116,8 @@ final class SSHTestNode: Sendable {
         time: any WallClock = AutoAdvancingClock(),
         rebootTimeout: Duration = .seconds(600),
         rebootedFrom: String? = nil,
-        pass: StepGuard = StepGuard()
-    ) async throws -> StepReport {
+        stepGuard: StepGuard = StepGuard()
+    ) async throws -> PlaybookStepResult {
         try await shell(time: time)
             .perform(
                 step,
@@ -125,7 +125,7 @@ final class SSHTestNode: Sendable {
                 variables: variables,
                 rebootTimeout: rebootTimeout,
                 rebootedFrom: rebootedFrom,
-                pass: pass
+                stepGuard: stepGuard
             )
     }
 
@@ -164,14 +164,14 @@ extension SSHNodeShell {
         _ step: PlaybookStep,
         on node: NodeSSHTarget,
         _ variables: [String: String] = [:]
-    ) async throws -> StepReport {
+    ) async throws -> PlaybookStepResult {
         try await perform(
             step,
             on: node,
             variables: variables,
             rebootTimeout: .seconds(600),
             rebootedFrom: nil,
-            pass: .init()
+            stepGuard: .init()
         )
     }
 }

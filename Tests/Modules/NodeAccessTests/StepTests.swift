@@ -21,7 +21,7 @@ import Testing
             let report = try await node.perform(step)
             #expect(report.outcome == .done && report.attempts == 1 && report.failure == nil)
             #expect(report.output.split(separator: "\n").sorted() == ["err", "out"])
-            #expect(try await node.perform(step) == StepReport(name: "s", outcome: .alreadyDone))
+            #expect(try await node.perform(step) == PlaybookStepResult(name: "s", outcome: .alreadyDone))
             #expect(try node.text("order") == "check\nrun\nverify\ncheck\n")
         }
     }
@@ -47,7 +47,13 @@ import Testing
             for (step, line, output) in Self.failures {
                 let report = try await shell.perform(step, on: node.target)
                 #expect(
-                    report == StepReport(name: "s", outcome: .failed, output: output ?? report.output, failure: line)
+                    report
+                        == PlaybookStepResult(
+                            name: "s",
+                            outcome: .failed,
+                            output: output ?? report.output,
+                            failure: line
+                        )
                 )
             }
             let named = try await shell.perform(PlaybookStep(name: "s", run: "true"), on: node.target, ["A;B": "x"])
@@ -67,7 +73,7 @@ import Testing
             )
             let time = AutoAdvancingClock()
             let report = try await node.perform(step, time: time)
-            #expect(report == StepReport(name: "s", outcome: .done, attempts: 3, output: "try 3\n"))
+            #expect(report == PlaybookStepResult(name: "s", outcome: .done, attempts: 3, output: "try 3\n"))
             #expect(time.waits == [.seconds(2), .seconds(4)])
             #expect(try node.text("trace") == "check\n")
         }
@@ -113,7 +119,7 @@ import Testing
                 default: break
                 }
             })
-            let report = try await node.perform(step, pass: pass)
+            let report = try await node.perform(step, stepGuard: pass)
             #expect(report.outcome == .done && !report.output.contains("from run"))
             #expect(
                 reported.withLock { $0 } == ["s: from run", "s: 1/3: verify: exit status 4: error: not yet", "s: last"]
@@ -147,7 +153,7 @@ import Testing
                 let verify = #"test "$(printf %s "$INPUT" | wc -c)" -eq \#(text.utf8.count)"#
                 let step = PlaybookStep(name: text, check: #"test -n "$CHECKED""#, run: script, verify: verify)
                 let report = try await shell.perform(step, on: node.target, names.variables(inputs: ["INPUT": text]))
-                #expect(report == StepReport(name: text, outcome: .done))
+                #expect(report == PlaybookStepResult(name: text, outcome: .done))
                 #expect(
                     try node.text("seen").utf8.elementsEqual(String(repeating: "<\(text)>", count: 5).utf8),
                     "\(text)"
@@ -191,12 +197,15 @@ import Testing
             for password in [nil, "hunter2", "it's $(x) \"q\" \\ é"] {
                 try node.useSudo(wanting: password, given: password ?? "hunter2")
                 let report = try await node.perform(step, ["VALUE": "a'b"])
-                #expect(report == StepReport(name: "s", outcome: .done, output: "root a'b\nend\n"), "\(password ?? "")")
+                #expect(
+                    report == PlaybookStepResult(name: "s", outcome: .done, output: "root a'b\nend\n"),
+                    "\(password ?? "")"
+                )
                 #expect(try !node.text("calls").contains(password ?? "hunter2"))
             }
             for (given, message) in [("hunter2", "1 incorrect password attempt"), (nil, "a password is required")] {
                 try node.useSudo(wanting: "right", given: given)
-                let refusal = StepReport(
+                let refusal = PlaybookStepResult(
                     name: "s",
                     outcome: .failed,
                     output: "sudo: \(message)\n",

@@ -28,7 +28,8 @@ import Testing
             let step = PlaybookStep(name: "s", check: "test -e ~/done", uploads: uploads, run: script)
             let variables = ["NAME": "it's $(x)", "DIR": node.path("dir")]
             #expect(
-                try await node.perform(step, variables) == StepReport(name: "s", outcome: .done, output: "content\n")
+                try await node.perform(step, variables)
+                    == PlaybookStepResult(name: "s", outcome: .done, output: "content\n")
             )
             #expect(try node.text("dir/key") == node.text("user.pub"))
             #expect(try await node.perform(step, variables).outcome == .alreadyDone)

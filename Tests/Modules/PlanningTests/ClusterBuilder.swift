@@ -39,7 +39,7 @@ struct ClusterBuilder {
         zone: String? = nil,
         isControlPlane: Bool = false,
         version: Version? = nil,
-        allocatable: Resources = Resources(cpu: 4000, memory: 1 << 33, ephemeralStorage: 1 << 33, pods: 10)
+        allocatable: ResourceAmounts = ResourceAmounts(cpu: 4000, memory: 1 << 33, ephemeralStorage: 1 << 33, pods: 10)
     ) {
         var labels = ["kubernetes.io/hostname": name]
         if let zone { labels["topology.kubernetes.io/zone"] = zone }
@@ -72,7 +72,7 @@ struct ClusterBuilder {
         let owner = OwnerReference(kind: kind == "Deployment" ? "ReplicaSet" : kind, name: name)
         for (number, nodeName) in zip(1..., nodeNames) {
             let id = shop("\(name)-\(number)")
-            let requests = Resources(cpu: cpu, pods: 1)
+            let requests = ResourceAmounts(cpu: cpu, pods: 1)
             var pod = Pod(id: id, labels: ["app": name], node: nodeName, requests: requests, owner: owner)
             pod.workload = workload
             change(&pod)
@@ -82,7 +82,9 @@ struct ClusterBuilder {
 
     /// Adds a pod without a controller.
     mutating func addPod(_ name: String, on node: String) {
-        pods.append(Pod(id: shop(name), labels: ["app": name], node: node, requests: Resources(cpu: 100, pods: 1)))
+        pods.append(
+            Pod(id: shop(name), labels: ["app": name], node: node, requests: ResourceAmounts(cpu: 100, pods: 1))
+        )
     }
 
     /// Adds a static pod, such as `etcd`.

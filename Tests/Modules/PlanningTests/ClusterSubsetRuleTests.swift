@@ -16,9 +16,9 @@ struct ClusterSubsetRuleTests {
     private func wave(in cluster: Cluster, _ random: inout SplitMix) -> Wave {
         let names = cluster.nodes.map(\.name).shuffled(using: &random)
         let leaving = Array(names.prefix(Int.random(in: 1...2, using: &random)))
-        let moves = cluster.pods.compactMap { pod -> PlannedMove? in
+        let moves = cluster.pods.compactMap { pod -> PlannedPodMove? in
             guard let from = pod.node, leaving.contains(from), pod.isEvictedByDrain else { return nil }
-            return names.randomElement(using: &random).map { PlannedMove(pod: pod.id, from: from, to: $0) }
+            return names.randomElement(using: &random).map { PlannedPodMove(pod: pod.id, from: from, to: $0) }
         }
         return Wave(number: 1, rounds: Int.random(in: 1...2, using: &random), nodes: leaving, moves: moves)
     }

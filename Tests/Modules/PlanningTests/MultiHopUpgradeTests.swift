@@ -42,12 +42,12 @@ import Testing
     {
         func warnings(_ target: String, via stops: [String], playbook: Bool = true) throws -> [String] {
             let stops = stops.compactMap(Version.init)
-            let campaign = PlanRequest(
+            let request = PlanRequest(
                 purpose: .upgrade(to: try #require(Version(target))),
                 intermediateVersions: stops
             )
-            let file = playbook ? AttachedPlaybook(file: "up.yaml", text: "", inputs: [:]) : nil
-            let plan = fullPlan(cluster(), MaintenancePolicy(maxOut: .count(2)), campaign, playbook: file)
+            let file = playbook ? EmbeddedPlaybook(file: "up.yaml", text: "", inputs: [:]) : nil
+            let plan = fullPlan(cluster(), MaintenancePolicy(maxOut: .count(2)), request, playbook: file)
             #expect(plan.violations(on: cluster()).isEmpty)
             return plan.findings.filter { $0.rule == .unnamedPatch }.map(\.fix)
         }
@@ -67,7 +67,7 @@ import Testing
             ]
         )
         #expect(plan.findings.map(\.rule) == [.addOn, .missingKind])
-        #expect(plan.bounds == PlanCostLowerBounds(waves: 11, rounds: 11, evictions: 0))
+        #expect(plan.bounds == MinimumPlanCost(waves: 11, rounds: 11, evictions: 0))
         #expect(plan.totals.nodes == 6)
     }
 
@@ -97,7 +97,7 @@ import Testing
     @Test func `a blocked control-plane node blocks all nodes, and each gets a finding`() throws {
         let plan = try upgrade(to: "1.30") { $0.addPod("debug", on: "cp-2") }
         #expect(plan.waves.isEmpty)
-        #expect(plan.bounds == PlanCostLowerBounds(waves: 0, rounds: 0, evictions: 0))
+        #expect(plan.bounds == MinimumPlanCost(waves: 0, rounds: 0, evictions: 0))
         #expect(plan.nodes(.barePod) == ["cp-2"])
         #expect(plan.nodes(.controlPlaneFirst) == ["cp-1", "cp-3", "w-1", "w-2", "w-3"])
         #expect(plan.nodes(.versionSkew).isEmpty)
@@ -162,8 +162,8 @@ import Testing
     }
 
     @Test func `unknown node names are obstacles`() {
-        let campaign = PlanRequest(purpose: .maintenance, skippedNodes: ["w-1", "w-77"])
-        let plan = fullPlan(cluster(), MaintenancePolicy(), campaign)
+        let request = PlanRequest(purpose: .maintenance, skippedNodes: ["w-1", "w-77"])
+        let plan = fullPlan(cluster(), MaintenancePolicy(), request)
         #expect(plan.nodes(.missingNode) == ["w-77"])
         #expect(!plan.nodes.contains("w-1"))
     }

@@ -10,7 +10,7 @@ import Testing
         recovery: TimeEstimate(low: 1, high: 2),
         maintenanceByNode: ["w-2": TimeEstimate(low: 50, high: 400)]
     )
-    private let move = PlannedMove(pod: shop("web-1"), from: "w-1", to: "w-3")
+    private let move = PlannedPodMove(pod: shop("web-1"), from: "w-1", to: "w-3")
     private var cluster: Cluster { .with(nodes: 3) { $0.addWorkload("web", kind: "Job", on: ["w-1"]) } }
 
     private func estimate(_ wave: Wave, _ policy: MaintenancePolicy = MaintenancePolicy()) -> TimeEstimate {
@@ -70,7 +70,7 @@ import Testing
     @Test func `a replaced node adds maintenance time only if there is a playbook`() {
         var plan = plan(.replace(node: "w-1", with: nil), nodes: ["w-1"])
         #expect(estimates.estimate(of: plan, in: cluster) == TimeEstimate(low: 1, high: 2))
-        plan.playbook = AttachedPlaybook(file: "wipe.yaml", text: "")
+        plan.playbook = EmbeddedPlaybook(file: "wipe.yaml", text: "")
         #expect(estimates.estimate(of: plan, in: cluster) == TimeEstimate(low: 101, high: 202))
     }
 }

@@ -7,7 +7,7 @@ import Testing
     /// Builds a plan by hand, so that the test knows which better alternatives exist.
     private func plan(
         _ waves: [[String]],
-        _ moves: [PlannedMove] = [],
+        _ moves: [PlannedPodMove] = [],
         _ policy: MaintenancePolicy = MaintenancePolicy(maxOut: .count(2))
     ) -> Plan {
         let waves = zip(1..., waves).map { number, nodes in
@@ -111,8 +111,8 @@ import Testing
         builder.addControlPlane(version: Version("1.28"))
         builder.addNode("w-1", version: Version("1.28"))
         let target = try #require(Version("1.30"))
-        let campaign = PlanRequest(purpose: .upgrade(to: target))
-        let plan = fullPlan(builder.cluster, MaintenancePolicy(maxOut: .count(2)), campaign)
+        let request = PlanRequest(purpose: .upgrade(to: target))
+        let plan = fullPlan(builder.cluster, MaintenancePolicy(maxOut: .count(2)), request)
         let member = try #require(PlanExplainer(plan, on: builder.cluster).explain("cp-2"))
         #expect(member.assignments.map(\.wave) == [2, 5])
         #expect(
@@ -144,10 +144,10 @@ import Testing
         (PlanRequest(purpose: .maintenance, nodeNames: ["w-2"]), "the plan names its nodes, and not this one"),
         (PlanRequest(purpose: .replace(node: "w-2", with: nil)), "the plan replaces w-2 only"),
     ])
-    func `the explanation says why a node is not selected`(campaign: PlanRequest, why: String) {
+    func `the explanation says why a node is not selected`(request: PlanRequest, why: String) {
         let cluster = Cluster.with(nodes: 2)
         var plan = plan([["w-2"]])
-        plan.request = campaign
+        plan.request = request
         #expect(PlanExplainer(plan, on: cluster).explain("w-1")?.skipReason == why)
         #expect(PlanExplainer(plan, on: cluster).explain("w-2")?.skipReason == nil || why.contains("labels"))
         #expect(PlanExplainer(plan, on: cluster).explain("w-9") == nil)

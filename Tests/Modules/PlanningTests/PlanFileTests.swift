@@ -18,15 +18,15 @@ import Testing
             intermediateVersions: [v(35, 6)]
         ),
         policy: MaintenancePolicy(maxOut: .percent(10), oneZoneAtATime: true, defaultBudget: .count(2)),
-        playbook: AttachedPlaybook(file: "upgrade.yaml", text: "steps:\n- run: true\n", inputs: ["a": "b"]),
+        playbook: EmbeddedPlaybook(file: "upgrade.yaml", text: "steps:\n- run: true\n", inputs: ["a": "b"]),
         createdAt: Instant(milliseconds: 1_764_000_000_123),
         waves: [
             Wave(
                 number: 1,
                 rounds: 2,
                 nodes: ["w-1"],
-                moves: [PlannedMove(pod: web, from: "w-1", to: "w-2")],
-                budgets: [WaveDisruptionBudgetUsage(budget: "shop/web", evictions: 1, allowed: 1, isDefault: false)],
+                moves: [PlannedPodMove(pod: web, from: "w-1", to: "w-2")],
+                budgets: [DisruptionBudgetUsage(budget: "shop/web", evictions: 1, allowed: 1, isDefault: false)],
                 reason: "1 of 1 allowed out"
             )
         ],
@@ -42,7 +42,7 @@ import Testing
             ),
             Finding(rule: .nothingToDo, severity: .note, message: "nothing", fix: "nothing"),
         ],
-        bounds: PlanCostLowerBounds(waves: 1, rounds: 1, evictions: 1)
+        bounds: MinimumPlanCost(waves: 1, rounds: 1, evictions: 1)
     )
 
     private static let plainest = Plan([], PlanRequest(purpose: .maintenance), MaintenancePolicy(defaultBudget: nil))
@@ -78,7 +78,7 @@ import Testing
             Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [], version: v(29), isCanary: true)
         ],
         findings: [],
-        bounds: PlanCostLowerBounds(waves: 1, rounds: 1, evictions: 0),
+        bounds: MinimumPlanCost(waves: 1, rounds: 1, evictions: 0),
         estimate: TimeEstimate(low: 90.5, high: 900)
     )
 

@@ -17,7 +17,7 @@ import Testing
         var allowed: [Int] = []
 
         init(seed: UInt64) {
-            var generator = SeededGenerator(seed: seed)
+            var generator = SeededRandomGenerator(seed: seed)
             func below(_ bound: Int) -> Int { Int(generator.next() % UInt64(bound)) }
             nodes = 4 + below(2)
             let groups = 2 + below(2)
@@ -37,7 +37,7 @@ import Testing
 
         var cluster: Cluster {
             .with(nodes: 0) { builder in
-                let allocatable = Resources(cpu: Int64(capacity) * 1000, pods: 10)
+                let allocatable = ResourceAmounts(cpu: Int64(capacity) * 1000, pods: 10)
                 for node in 0..<nodes { builder.addNode("w-\(node)", allocatable: allocatable) }
                 for group in allowed.indices {
                     let pods = workload.indices.filter { workload[$0] == group }

@@ -41,7 +41,7 @@ extension Plan {
         _ policy: MaintenancePolicy = MaintenancePolicy(),
         at now: Instant = Instant(milliseconds: 0)
     ) {
-        let bounds = PlanCostLowerBounds(waves: 0, rounds: 0, evictions: 0)
+        let bounds = MinimumPlanCost(waves: 0, rounds: 0, evictions: 0)
         self.init(request: request, policy: policy, createdAt: now, waves: waves, findings: [], bounds: bounds)
     }
 
@@ -103,7 +103,7 @@ func fullPlan(
     _ cluster: Cluster,
     _ policy: MaintenancePolicy = MaintenancePolicy(),
     _ campaign: PlanRequest = PlanRequest(purpose: .maintenance),
-    playbook: AttachedPlaybook? = nil,
+    playbook: EmbeddedPlaybook? = nil,
     at now: Int64 = 0,
     run: String? = nil
 ) -> Plan {
@@ -141,10 +141,10 @@ extension Cluster {
 
 /// Generates small random clusters. The same seed gives the same cluster.
 struct RandomClusterGenerator {
-    private var generator: SeededGenerator
+    private var generator: SeededRandomGenerator
     private var builder = ClusterBuilder()
 
-    init(seed: UInt64) { generator = SeededGenerator(seed: seed) }
+    init(seed: UInt64) { generator = SeededRandomGenerator(seed: seed) }
 
     private mutating func below(_ bound: Int) -> Int { Int(generator.next() % UInt64(bound)) }
 

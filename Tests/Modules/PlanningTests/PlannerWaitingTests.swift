@@ -34,14 +34,14 @@ import Testing
             builder.addBudget("pair", app: "pair", .maxUnavailable(.count(2)))
             if needed == "cache" { builder.addWorkload("cache", on: ["w-1"], cpu: 1000) }
         }
-        let (campaign, policy) = (PlanRequest(purpose: .maintenance, nodeNames: ["w-1"]), MaintenancePolicy())
-        let plan = fullPlan(cluster, policy, campaign)
+        let (request, policy) = (PlanRequest(purpose: .maintenance, nodeNames: ["w-1"]), MaintenancePolicy())
+        let plan = fullPlan(cluster, policy, request)
         #expect(plan.waves.isEmpty && Set(plan.obstacles.map(\.node)) == ["w-1"], "\(plan.findings.map(\.message))")
 
         let waits = cluster.pods.map { move($0.id.name, "w-1", "w-1") }
-        let verifier = PlanVerifier(cluster: cluster, policy: policy, request: campaign)
+        let verifier = PlanVerifier(cluster: cluster, policy: policy, request: request)
         let violations = verifier.violations(
-            of: Plan([Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: waits)], campaign, policy)
+            of: Plan([Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: waits)], request, policy)
         )
         #expect(
             violations.contains(.move(shop("\(needed)-1"), .waitsNeedlessly(couldRunOn: "w-2"), wave: 1)),
@@ -137,8 +137,8 @@ import Testing
             $0.addWorkload("db", on: ["w-1"], cpu: 3000) { if rule == .pinnedPod { $0.pin() } }
             if rule == .noCapacity { $0.addWorkload("web", on: ["w-2"], cpu: 3000) }
         }
-        let campaign = PlanRequest(purpose: .maintenance, nodeNames: ["w-1"])
-        let plan = fullPlan(cluster, MaintenancePolicy(waivers: [Waiver(rule, "shop/db")]), campaign)
+        let request = PlanRequest(purpose: .maintenance, nodeNames: ["w-1"])
+        let plan = fullPlan(cluster, MaintenancePolicy(waivers: [Waiver(rule, "shop/db")]), request)
         #expect(plan.finding(rule)?.outage == "for \(Self.time)")
     }
 
@@ -149,19 +149,19 @@ import Testing
             ($0[node: "w-1"].unschedulable, $0[node: "w-1"].cordonOwner) = (true, owner)
         }
         let policy = MaintenancePolicy(waivers: [Waiver(.externalCordon, "w-1")])
-        let campaign = PlanRequest(purpose: .maintenance, nodeNames: ["w-1"])
-        #expect(fullPlan(cluster, policy, campaign, run: "run-1").nodes == (owner == "run-1" ? ["w-1"] : []))
+        let request = PlanRequest(purpose: .maintenance, nodeNames: ["w-1"])
+        #expect(fullPlan(cluster, policy, request, run: "run-1").nodes == (owner == "run-1" ? ["w-1"] : []))
         let wave = Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [move("db-1", "w-1", "w-1")])
-        let verifier = PlanVerifier(cluster: cluster, policy: policy, request: campaign, run: "run-1")
-        let violations = verifier.violations(of: Plan([wave], campaign, policy))
+        let verifier = PlanVerifier(cluster: cluster, policy: policy, request: request, run: "run-1")
+        let violations = verifier.violations(of: Plan([wave], request, policy))
         #expect(violations == (owner == "run-1" ? [] : [refused("db-1", "w-1", .unschedulable)]))
     }
 
     @Test(arguments: [true, false])
     func `pods wait for a node that is drained by hand, and none for one that is replaced`(comesBack: Bool) {
         let cluster = Cluster.with(nodes: 3) { $0.addAntiAffinePods(on: ["w-1", "w-2", "w-3"]) }
-        let campaign = PlanRequest(purpose: .replace(node: "w-1", with: nil), awaitsUncordon: comesBack)
-        let plan = fullPlan(cluster, MaintenancePolicy(), campaign)
+        let request = PlanRequest(purpose: .replace(node: "w-1", with: nil), awaitsUncordon: comesBack)
+        let plan = fullPlan(cluster, MaintenancePolicy(), request)
         #expect(plan.nodes == (comesBack ? ["w-1"] : []))
         #expect(plan.violations(on: cluster).isEmpty)
         let message = plan.finding(.podAntiAffinity)?.message ?? ""

@@ -36,15 +36,15 @@ import Testing
             $0.addBudget("web", app: "web", .minAvailable(.count(1)))
         }
         #expect(plan.waves.map(\.rounds) == [2])
-        #expect(plan.waves.first?.budgets == [WaveDisruptionBudgetUsage(budget: "shop/web", evictions: 2, allowed: 1)])
-        #expect(plan.bounds == PlanCostLowerBounds(waves: 1, rounds: 2, evictions: 2))
+        #expect(plan.waves.first?.budgets == [DisruptionBudgetUsage(budget: "shop/web", evictions: 2, allowed: 1)])
+        #expect(plan.bounds == MinimumPlanCost(waves: 1, rounds: 2, evictions: 2))
     }
 
     @Test func `a workload without a PDB is limited only by the default budget, if there is one`() {
         let cluster = Cluster.with(nodes: 4) { $0.addWorkload("web", on: ["w-1", "w-2"]) }
         let held = plan(cluster, maxOut: 2, nodes: ["w-1", "w-2"])
         #expect(held.waves.map(\.rounds) == [2])
-        let use = WaveDisruptionBudgetUsage(budget: "Deployment shop/web", evictions: 2, allowed: 1, isDefault: true)
+        let use = DisruptionBudgetUsage(budget: "Deployment shop/web", evictions: 2, allowed: 1, isDefault: true)
         #expect(held.waves.map(\.budgets) == [[use]])
         #expect(plan(cluster, maxOut: 2, defaultBudget: nil, nodes: ["w-1", "w-2"]).waves.map(\.rounds) == [1])
     }
@@ -70,7 +70,7 @@ import Testing
             $0.addWorkload("old", on: ["w-1"]) { $0.terminating = true }
             $0.addWorkload("web", kind: "Job", on: ["w-1"])
         }
-        #expect(plan.waves.flatMap(\.moves) == [PlannedMove(pod: shop("web-1"), from: "w-1", to: "w-2")])
+        #expect(plan.waves.flatMap(\.moves) == [PlannedPodMove(pod: shop("web-1"), from: "w-1", to: "w-2")])
     }
 
     @Test func `with oneZoneAtATime, all nodes of a wave are in one zone`() {
@@ -110,9 +110,9 @@ import Testing
     @Test func `a placed pod gets another target so that a second pod fits`() {
         // The GPU pod fits only on w-3. The big pod is placed first and takes w-3, because that is the tighter fit.
         let plan = plan(of: 2, nodes: ["w-1"]) { builder in
-            let small = Resources(cpu: 2000, memory: 1 << 33, pods: 10, extended: ["example.com/gpu": 1])
+            let small = ResourceAmounts(cpu: 2000, memory: 1 << 33, pods: 10, extended: ["example.com/gpu": 1])
             builder.addNode("w-3", allocatable: small)
-            builder[node: "w-2"].allocatable = Resources(cpu: 9000, memory: 1 << 33, pods: 10)
+            builder[node: "w-2"].allocatable = ResourceAmounts(cpu: 9000, memory: 1 << 33, pods: 10)
             builder.addWorkload("big", on: ["w-1"], cpu: 2000)
             builder.addWorkload("gpu", on: ["w-1"], cpu: 100) { $0.requests.extended = ["example.com/gpu": 1] }
         }
@@ -121,20 +121,20 @@ import Testing
     }
 
     @Test func `the plan stores its request, policy, playbook and creation time`() {
-        let playbook = AttachedPlaybook(file: "service.yaml", text: "steps: []", inputs: ["kernel": "6.1"])
+        let playbook = EmbeddedPlaybook(file: "service.yaml", text: "steps: []", inputs: ["kernel": "6.1"])
         let policy = MaintenancePolicy(maxOut: .percent(50), oneZoneAtATime: true, defaultBudget: nil)
-        let campaign = PlanRequest(purpose: .maintenance, nodeNames: ["w-1"])
+        let request = PlanRequest(purpose: .maintenance, nodeNames: ["w-1"])
         let (cluster, now) = (Cluster.with(nodes: 2), Instant(milliseconds: 1_764_000_000_000))
         let planner = HopPlanner(
             cluster: cluster,
             policy: policy,
-            request: campaign,
+            request: request,
             playbook: playbook,
             createdAt: now
         )
         let plan = planner.plan()
         #expect(plan.playbook == playbook && plan.createdAt == now)
-        #expect(plan.policy == policy && plan.request == campaign)
+        #expect(plan.policy == policy && plan.request == request)
     }
 
     @Test func `a node with a big pod is drained early, before free capacity is fragmented`() {

@@ -9,7 +9,7 @@ import Testing
     private static let upgrade = PlanRequest(purpose: .upgrade(to: Version(major: 1, minor: 36, patch: 2)))
 
     private func cluster(_ version: String, _ system: String, isKubeadm: Bool = false) -> Cluster {
-        var node = Node(name: "a", allocatable: Resources())
+        var node = Node(name: "a", allocatable: ResourceAmounts())
         (node.kubeletVersion, node.systemImage) = (Version(version), system)
         var cluster = Cluster(nodes: [node])
         cluster.upgradeCheckData.isKubeadm = isKubeadm

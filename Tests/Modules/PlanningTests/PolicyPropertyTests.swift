@@ -75,7 +75,7 @@ struct PolicyPropertyTests {
         /// - Parameter minors: The number of minor versions to upgrade. 0 means maintenance without an upgrade.
         init(seed: UInt64, minors: Int) throws {
             var random = RandomClusterGenerator(seed: seed)
-            var generator = SeededGenerator(seed: seed + 1_000_000)
+            var generator = SeededRandomGenerator(seed: seed + 1_000_000)
             cluster = random.make(controlPlaneRunsPods: generator.randomIndex(6) == 0)
             for var node in cluster.nodes {
                 node.kubeletVersion = v(30, 1)
@@ -85,7 +85,7 @@ struct PolicyPropertyTests {
             var job = Pod(
                 id: shop("job"),
                 node: "w-\(generator.randomIndex(4))",
-                requests: Resources(cpu: 100, pods: 1)
+                requests: ResourceAmounts(cpu: 100, pods: 1)
             )
             job.owner = OwnerReference(kind: "Job", name: "job")
             cluster.apply(.pod(job))

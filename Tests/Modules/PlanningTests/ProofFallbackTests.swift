@@ -22,7 +22,7 @@ struct ProofFallbackTests {
             createdAt: Instant(milliseconds: 0)
         )
         let verifier = PlanVerifier(cluster: cluster, policy: policy, request: campaign)
-        return planner.prove(planner.plan(), by: verifier) { verifier, plan in
+        return planner.verify(planner.plan(), by: verifier) { verifier, plan in
             verifier.violations(of: plan) + (plan.waves.contains(where: isRefused) ? [Self.sampleViolation] : [])
         }
     }
@@ -38,7 +38,7 @@ struct ProofFallbackTests {
     }
 
     @Test func `a valid plan is kept, and there is no plan if no draft is valid`() {
-        if case .proven = outcome(refusing: { _ in false }) {} else { Issue.record("a sound plan was not kept") }
+        if case .verified = outcome(refusing: { _ in false }) {} else { Issue.record("a sound plan was not kept") }
         if case .refused = outcome(refusing: { _ in true }) {} else { Issue.record("an unproven plan was given") }
     }
 }

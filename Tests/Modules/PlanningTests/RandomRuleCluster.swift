@@ -43,7 +43,7 @@ struct RandomRuleCluster {
     var devices: [Int] = []
 
     init(seed: UInt64) {
-        var generator = SeededGenerator(seed: seed)
+        var generator = SeededRandomGenerator(seed: seed)
         func below(_ bound: Int) -> Int { Int(generator.next() % UInt64(bound)) }
         zones = (0..<(3 + below(2))).map { _ in below(2) }
         maxOut = 1 + below(2)
@@ -97,7 +97,7 @@ struct RandomRuleCluster {
     var cluster: Cluster {
         var builder = ClusterBuilder()
         let names = Dictionary(uniqueKeysWithValues: zones.indices.map { ("w-\($0)", $0) })
-        let allocatable = Resources(cpu: Int64(Self.capacity) * 1000, pods: 10)
+        let allocatable = ResourceAmounts(cpu: Int64(Self.capacity) * 1000, pods: 10)
         for (node, zone) in zones.enumerated() {
             builder.addNode("w-\(node)", zone: "z-\(zone)", allocatable: allocatable)
         }

@@ -5,7 +5,7 @@ import Testing
 @testable import Planning
 
 struct RebalancerTests {
-    private func moves(_ cluster: Cluster, sparing spared: Set<WorkloadID> = []) -> [PlannedMove] {
+    private func moves(_ cluster: Cluster, sparing spared: Set<WorkloadID> = []) -> [PlannedPodMove] {
         let rebalancing = Rebalancer(cluster, defaultBudget: .count(1), sparing: spared)
         return Array(IteratorSequence(rebalancing).prefix(100))
     }

@@ -23,7 +23,7 @@ struct ServiceGroupTests {
         let cluster = quorum(on: ["w-1", "w-2", "w-3"])
         var plan = plan(cluster, maxOut: 3, nodes: ["w-1", "w-2", "w-3"])
         #expect(plan.waves.map(\.rounds) == [3])
-        let use = WaveDisruptionBudgetUsage(budget: Self.name, evictions: 3, allowed: 1, isDefault: true)
+        let use = DisruptionBudgetUsage(budget: Self.name, evictions: 3, allowed: 1, isDefault: true)
         #expect(plan.waves.map(\.budgets) == [[use]])
         #expect(plan.violations(on: cluster).isEmpty)
         plan.waves[0].rounds = 1

@@ -63,7 +63,7 @@ import Testing
 
     /// Checks every step of random paths against an independent implementation of the version skew policy.
     @Test func `no step of any path breaks the skew policy, and every node arrives`() throws {
-        var generator = SeededGenerator(seed: 20)
+        var generator = SeededRandomGenerator(seed: 20)
         func below(_ bound: Int) -> Int { Int(generator.next() % UInt64(bound)) }
         for _ in 0..<2000 {
             let oldest = 20 + below(12)
@@ -146,12 +146,12 @@ import Testing
         var builder = ClusterBuilder()
         builder.addNode("cp-1", isControlPlane: true, version: Version("1.28"))
         for number in 1...3 { builder.addNode("w-\(number)", version: Version("1.28")) }
-        let campaign = PlanRequest(
+        let request = PlanRequest(
             purpose: .upgrade(to: v(30)),
             nodeNames: ["cp-1", "w-1", "w-2"],
             skippedNodes: ["w-2"]
         )
-        let path = UpgradePath(of: campaign, in: builder.cluster)
+        let path = UpgradePath(of: request, in: builder.cluster)
         #expect(path?.hops.map(\.nodes) == [["cp-1"], ["cp-1", "w-1"]])
         #expect(UpgradePath(of: PlanRequest(purpose: .maintenance), in: builder.cluster) == nil)
     }

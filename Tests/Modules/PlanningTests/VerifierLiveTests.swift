@@ -89,7 +89,7 @@ struct PlanViolationTextTests {
             "wave 1: pod shop/web-1 cannot go to node w-4, no pod that its affinity demands stands in zone=b before it"
         ),
         (
-            toW4(.spread(in: zone, pods: 1, least: 0, maxSkew: 1)),
+            toW4(.spread(in: zone, pods: 1, minCount: 0, maxSkew: 1)),
             "wave 1: pod shop/web-1 cannot go to node w-4, zone=b would have 1 pod of its spread and the emptiest "
                 + "domain 0, more than 1 apart"
         ),

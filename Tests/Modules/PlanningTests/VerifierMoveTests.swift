@@ -70,11 +70,11 @@ struct VerifierMoveTests {
     ]
 
     @Test(arguments: [
-        ("cpu", Resources(cpu: 1)), ("memory", Resources(memory: 1)), ("pods", Resources(pods: 1)),
-        ("ephemeral-storage", Resources(ephemeralStorage: 1)), ("gpu", Resources(extended: ["gpu": 1])),
+        ("cpu", ResourceAmounts(cpu: 1)), ("memory", ResourceAmounts(memory: 1)), ("pods", ResourceAmounts(pods: 1)),
+        ("ephemeral-storage", ResourceAmounts(ephemeralStorage: 1)), ("gpu", ResourceAmounts(extended: ["gpu": 1])),
     ])
-    func `pods fit up to the exact allocatable amount of every resource`(resource: String, bit: Resources) {
-        let half = Resources(cpu: 32, memory: 32, ephemeralStorage: 32, pods: 32, extended: ["gpu": 32])
+    func `pods fit up to the exact allocatable amount of every resource`(resource: String, bit: ResourceAmounts) {
+        let half = ResourceAmounts(cpu: 32, memory: 32, ephemeralStorage: 32, pods: 32, extended: ["gpu": 32])
         var scenario = PlacementScenario()
         for pod in ["web-1", "db-1"] { scenario.add(pod, on: "w-1") { $0.requests = half } }
         scenario.drain(["w-1"], ["web-1": "w-5", "db-1": "w-5"])

@@ -74,11 +74,11 @@ struct VerifierMutationTests {
     struct IndexedMove {
         let wave: Int
         let index: Int
-        let move: PlannedMove
+        let move: PlannedPodMove
 
         var name: String { move.pod.name }
 
-        func breaks(_ fault: PlanViolation.MoveViolation, of pod: PodID? = nil) -> ViolationMatcher {
+        func breaks(_ fault: PlanViolation.PodMoveViolation, of pod: PodID? = nil) -> ViolationMatcher {
             exactly(.move(pod ?? move.pod, fault, wave: wave + 1))
         }
 
@@ -147,7 +147,7 @@ struct VerifierMutationTests {
 }
 
 extension PlacementScenario {
-    subscript(step: VerifierMutationTests.IndexedMove) -> PlannedMove {
+    subscript(step: VerifierMutationTests.IndexedMove) -> PlannedPodMove {
         get { waves[step.wave].moves[step.index] }
         set { waves[step.wave].moves[step.index] = newValue }
     }

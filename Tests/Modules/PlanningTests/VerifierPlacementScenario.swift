@@ -134,8 +134,8 @@ func moving(
     }
 }
 
-func move(_ pod: String, _ from: String, _ to: String) -> PlannedMove {
-    PlannedMove(pod: shop(pod), from: from, to: to)
+func move(_ pod: String, _ from: String, _ to: String) -> PlannedPodMove {
+    PlannedPodMove(pod: shop(pod), from: from, to: to)
 }
 
 /// The violation for a pod of `shop` that cannot run on its target node.

@@ -88,7 +88,7 @@ private struct NaivePlanner {
 
     private func wave(for node: String, after waves: [Wave], _ recount: NaiveVerifier) -> Wave? {
         var places = recount.nodeOfPod(after: waves)
-        var moves: [PlannedMove] = []
+        var moves: [PlannedPodMove] = []
         for pod in cluster.pods where places[pod.id] == node {
             let target = cluster.nodes.first { target in
                 target.name != node
@@ -96,7 +96,7 @@ private struct NaivePlanner {
             }
             guard let target else { return nil }
             places[pod.id] = target.name
-            moves.append(PlannedMove(pod: pod.id, from: node, to: target.name))
+            moves.append(PlannedPodMove(pod: pod.id, from: node, to: target.name))
         }
         let rounds = recount.rounds(for: moves.map(\.pod))
         return Wave(number: (waves.last?.number ?? 0) + 1, rounds: rounds, nodes: [node], moves: moves)

@@ -66,7 +66,7 @@ private struct RandomPlacement {
         let nodes = below(3) == 0 ? ["w-1", "w-2"] : ["w-\(1 + below(3))"]
         let targets = scenario.builder.nodes.filter { !nodes.contains($0.name) && !$0.unschedulable }.map(\.name)
         let moved = scenario.builder.pods.filter { nodes.contains($0.node ?? "") && !$0.isDaemon }
-        let moves = moved.map { PlannedMove(pod: $0.id, from: $0.node ?? "", to: targets[below(targets.count)]) }
+        let moves = moved.map { PlannedPodMove(pod: $0.id, from: $0.node ?? "", to: targets[below(targets.count)]) }
         scenario.waves = [Wave(number: 1, rounds: 1, nodes: nodes, moves: moves)]
     }
 

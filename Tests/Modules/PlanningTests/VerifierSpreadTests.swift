@@ -11,7 +11,7 @@ struct VerifierSpreadTests {
     }
 
     static func skewed(_ node: String, _ topologyDomain: PlanViolation.TopologyDomain) -> PlanViolation {
-        refused("web-1", node, .spread(in: topologyDomain, pods: 2, least: 0, maxSkew: 1))
+        refused("web-1", node, .spread(in: topologyDomain, pods: 2, minCount: 0, maxSkew: 1))
     }
 
     static let b = domain(zoneKey, "b")

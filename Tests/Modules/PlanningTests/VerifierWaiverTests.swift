@@ -136,7 +136,7 @@ struct VerifierWaiverTests {
 }
 
 private let web = shop("web-1")
-private let bothBudgets = PlanViolation.MoveViolation.twoBudgets([shop("all"), shop("web")])
+private let bothBudgets = PlanViolation.PodMoveViolation.twoBudgets([shop("all"), shop("web")])
 
 private func waived(_ rule: Finding.Rule, _ subject: String, expires: Int64 = 2000) -> PlacementScenario {
     var scenario = PlacementScenario()
@@ -220,7 +220,7 @@ struct VerifierWaivedMoveTests {
         let late = PlanViolation.DestinationNodeViolation.spread(
             in: domain(zoneKey, "a"),
             pods: 2,
-            least: 0,
+            minCount: 0,
             maxSkew: 1
         )
         #expect(scenario.violations == [refused("web-1", "w-1", late)], "it could not come back")
@@ -228,7 +228,7 @@ struct VerifierWaivedMoveTests {
         let fault = PlanViolation.DestinationNodeViolation.spread(
             in: domain(zoneKey, "c"),
             pods: 2,
-            least: 0,
+            minCount: 0,
             maxSkew: 1
         )
         #expect(scenario.violations == [refused("web-2", "w-5", fault)])

@@ -8,17 +8,18 @@ struct OrderTests {
     private static let now = Instant(milliseconds: 1_797_700_000_000)
     private static let end = now + .seconds(60)
 
-    private static func order(serial: Int = 5, cluster: String = "c1", notBefore: Instant? = nil) -> Order {
-        Order(serial: serial, action: .run, cluster: cluster, notBefore: notBefore, notAfter: end, plan: "{}")
+    private static func order(serial: Int = 5, cluster: String = "c1", notBefore: Instant? = nil) -> AgentOrder {
+        AgentOrder(serial: serial, action: .run, cluster: cluster, notBefore: notBefore, notAfter: end, plan: "{}")
     }
 
-    private static func site(_ now: Instant = now, last: Int = 4, latest: Instant = now) -> Order.ValidationContext {
-        Order.ValidationContext(lastSerial: last, cluster: "c1", now: now, latestSeenTime: latest)
+    private static func site(_ now: Instant = now, last: Int = 4, latest: Instant = now) -> AgentOrder.ValidationContext
+    {
+        AgentOrder.ValidationContext(lastSerial: last, cluster: "c1", now: now, latestSeenTime: latest)
     }
 
     @Test func `an order is accepted only once, within its validity period, and for its own cluster`() throws {
         try Self.order().validate(Self.site())
-        let refused: [(Order, Order.ValidationContext, String)] = [
+        let refused: [(AgentOrder, AgentOrder.ValidationContext, String)] = [
             (Self.order(serial: 4), Self.site(), "was used already"),
             (Self.order(serial: 3), Self.site(), "was used already"),
             (Self.order(cluster: "c2"), Self.site(), "is for another cluster"),
@@ -32,18 +33,18 @@ struct OrderTests {
         }
     }
 
-    @Test(arguments: [Order.Action.pause, .abort, .revoke])
+    @Test(arguments: [AgentOrder.Action.pause, .abort, .revoke])
     func `a stop order needs the right cluster, but no new serial, valid date or correct clock`(
-        action: Order.Action
+        action: AgentOrder.Action
     ) throws {
-        var order = Order(serial: 4, action: action, cluster: "c1", notAfter: Self.now + .seconds(-1))
+        var order = AgentOrder(serial: 4, action: action, cluster: "c1", notAfter: Self.now + .seconds(-1))
         try order.validate(Self.site(latest: Self.now + .seconds(3600)))
         order.cluster = "c2"
         #expect(throws: AgentOrderRejectedError.self) { try order.validate(Self.site()) }
     }
 
-    private static func signed(_ serial: Int, _ action: Order.Action) throws -> (Order, SignedDocument) {
-        let order = Order(serial: serial, action: action, cluster: "c1", notAfter: end)
+    private static func signed(_ serial: Int, _ action: AgentOrder.Action) throws -> (AgentOrder, SignedDocument) {
+        let order = AgentOrder(serial: serial, action: action, cluster: "c1", notAfter: end)
         return (order, try SignedDocument(order))
     }
 
@@ -52,7 +53,7 @@ struct OrderTests {
         for (order, text) in try [Self.signed(3, .maintain), Self.signed(5, .resume), Self.signed(7, .check)] {
             record.markAccepted(order, text)
         }
-        func awaited(_ action: Order.Action, standing: Int? = 3) throws -> [Int] {
+        func awaited(_ action: AgentOrder.Action, standing: Int? = 3) throws -> [Int] {
             try (1...8).filter { serial in
                 let (order, text) = try Self.signed(serial, action)
                 return record.isPending(stop: order, text, standing: standing)
@@ -95,10 +96,12 @@ struct OrderTests {
         for name in ["one", "two"] { text.add("-----BEGIN SSH SIGNATURE-----\n\(name)\n-----END SSH SIGNATURE-----") }
         let again = try SignedDocument(fileContents: text.fileContents)
         #expect(again == text && again.signatures.count == 2)
-        #expect(try again.read(Order.self) == Self.order())
+        #expect(try again.read(AgentOrder.self) == Self.order())
         #expect(throws: AgentOrderRejectedError.self) {
             try SignedDocument(fileContents: text.fileContents + Data("more".utf8))
         }
-        #expect(throws: AgentOrderRejectedError.self) { try SignedDocument(payload: Data("{".utf8)).read(Order.self) }
+        #expect(throws: AgentOrderRejectedError.self) {
+            try SignedDocument(payload: Data("{".utf8)).read(AgentOrder.self)
+        }
     }
 }

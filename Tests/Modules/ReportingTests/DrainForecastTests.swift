@@ -56,8 +56,8 @@ struct DrainForecastTests {
         _ budgets: [DisruptionBudget] = [],
         movingTo targetNodes: [String]
     ) -> String {
-        let nodes = ["w-1", "w-2"].map { Node(name: $0, allocatable: Resources(cpu: 4000, pods: 10)) }
-        let moves = zip(pods, targetNodes).map { PlannedMove(pod: $0.id, from: "w-1", to: $1) }
+        let nodes = ["w-1", "w-2"].map { Node(name: $0, allocatable: ResourceAmounts(cpu: 4000, pods: 10)) }
+        let moves = zip(pods, targetNodes).map { PlannedPodMove(pod: $0.id, from: "w-1", to: $1) }
         let plan = Plan([Wave(number: 1, rounds: moves.count, nodes: ["w-1"], moves: moves)], of: .manualDrain)
         return DrainForecast(plan, for: "w-1", in: Cluster(nodes: nodes, pods: pods, budgets: budgets)).text
     }

@@ -22,7 +22,7 @@ struct HTMLReportPageTests {
     ) throws {
         let start = try #require(page.firstRange(of: "id=\"report\">")).upperBound
         let end = try #require(page[start...].firstRange(of: "</script>")).lowerBound
-        let report = try JSONDecoder().decode(PeriodReport.self, from: Data(page[start..<end].utf8))
+        let report = try JSONDecoder().decode(AvailabilityReport.self, from: Data(page[start..<end].utf8))
         #expect(report == PeriodFixture.whole)
         #expect(page.matches(of: /<script/).count == 1)
     }

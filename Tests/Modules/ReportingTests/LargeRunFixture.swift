@@ -4,8 +4,8 @@ import Rollout
 
 /// A run with 300 nodes in 60 waves. Of its 200 workloads, 120 were disrupted.
 enum LargeRunFixture {
-    private static let objectives = (0..<6).map { NamedObjective("team-\($0)", 0.9995, over: 30 * 86_400) }
-    static let report = PeriodReport([journal], objectives: objectives)
+    private static let objectives = (0..<6).map { WorkloadSLO("team-\($0)", 0.9995, over: 30 * 86_400) }
+    static let report = AvailabilityReport([journal], objectives: objectives)
 
     private static var journal: TestJournal {
         let waves = (0..<60).map { wave in (1...5).map { "worker-\(wave * 5 + $0).rack-\(wave % 12).example" } }

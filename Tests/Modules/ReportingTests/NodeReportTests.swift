@@ -22,7 +22,7 @@ struct NodeReportTests {
         let node = try #require(journal.report().node())
         #expect(node.times == [104, 10, 92, 2] && node.steps.map(\.seconds) == [20, 65])
         #expect(node.reboot == 60 && node.verify == 7 && node.recovery == 20 && node.evictions == 1)
-        let parts = PeriodReport([journal]).runs.first?.maintenances.first?.spans.map(\.part)
+        let parts = AvailabilityReport([journal]).runs.first?.maintenances.first?.spans.map(\.part)
         #expect(parts == [.drain, .service, .reboot, .verify, .return, .recovery])
     }
 
@@ -73,14 +73,16 @@ struct NodeReportTests {
     /// The process died right after it had uncordoned the node, and was restarted the next morning.
     @Test func `time after an unrecorded uncordon does not count as out of service`() {
         var journal = TestJournal([0: .admission, 10: .cordon, 20: .drain, 50: .verification, 30_000: .resumed])
-        journal.add([30_001: .foundOpen(node: "w-1"), 30_001: .uncordon, 30_005: .waveEnd])
+        journal.add([30_001: .foundUncordoned(node: "w-1"), 30_001: .uncordon, 30_005: .waveEnd])
         let node = journal.report().node()
         #expect(node?.times == [40, 10, 30, 0] && node?.state == .recovered && node?.recovery == 4)
     }
 
     @Test func `a node that was uncordoned during a halt and cordoned again was out twice`() {
         var journal = TestJournal([0: .admission, 10: .cordon, 20: .drain, 21: .haltAsAsked, 1000: .resumed])
-        journal.add([1001: .foundOpen(node: "w-1"), 1001: .cordon, 1011: .drain, 1021: .verification, 1022: .uncordon])
+        journal.add([
+            1001: .foundUncordoned(node: "w-1"), 1001: .cordon, 1011: .drain, 1021: .verification, 1022: .uncordon,
+        ])
         #expect(journal.report(now: 2000).node()?.times == [31, 20, 10, 1])
     }
 
@@ -138,9 +140,13 @@ struct NodeReportTests {
     }
 
     @Test func `a step that was begun again shows its last outcome and all its attempts`() throws {
-        let report = StepReport(name: "kernel", outcome: .failed, attempts: 3, failure: "exit 1")
+        let report = PlaybookStepResult(name: "kernel", outcome: .failed, attempts: 3, failure: "exit 1")
         let failed = RunEvent.stepFinished(node: "w-1", step: 0, report: report)
-        let idle = RunEvent.stepFinished(node: "w-1", step: 1, report: StepReport(name: "boot", outcome: .alreadyDone))
+        let idle = RunEvent.stepFinished(
+            node: "w-1",
+            step: 1,
+            report: PlaybookStepResult(name: "boot", outcome: .alreadyDone)
+        )
         let journal = TestJournal([1: failed, 2: .step("kernel"), 3: idle])
         let steps = try #require(journal.report().node()).steps
         #expect(steps.map(\.name) == ["kernel", "boot"] && steps.map(\.outcome) == [.done, .alreadyDone])

@@ -11,10 +11,10 @@ struct OutOfServiceTimeTests {
     ])
 
     /// - Parameter open: When a watcher saw the node as schedulable. Nil if there was no watcher.
-    private func node(after journals: [TestJournal], open: HealthTimeline? = nil) -> PeriodReport.Node? {
+    private func node(after journals: [TestJournal], open: HealthTimeline? = nil) -> AvailabilityReport.Node? {
         var watch = RecordedClusterHealth()
         if let open { (watch.spans, watch.schedulable) = ([.day], ["w-1": open]) }
-        return PeriodReport(journals, watch: watch, now: 40_000).node()
+        return AvailabilityReport(journals, watch: watch, now: 40_000).node()
     }
 
     @Test func `a node that an aborted run left cordoned counts until it is uncordoned`() {
@@ -51,7 +51,7 @@ struct OutOfServiceTimeTests {
         journal.workload(.database, of: 1, [0: 1, 3: 0])
         (journal.run.id, journal.plan.request) = ("drain-w-1", .manualDrain)
         let watch = RecordedClusterHealth([.database: .steps((-9000, 1, 1), (3, 0, 1), (3620, 1, 1))])
-        let report = PeriodReport([journal], watch: watch, now: 40_000)
+        let report = AvailabilityReport([journal], watch: watch, now: 40_000)
         let node = try #require(report.node())
         #expect(node.secondsOutOfService == 3604 && node.maintenanceCount == 1 && node.failed == 0)
         #expect(report.runs.map(\.purpose) == ["drain w-1"] && report.runs.map(\.state) == [.finished])

@@ -20,14 +20,14 @@ enum PeriodFixture {
     }
 
     /// An HTTP probe of the web server from the start of the run, and a Prometheus probe of the database.
-    static let probes: [ProbeRecord] = {
+    static let probes: [ProbeMeasurements] = {
         var results = ProbeResultCounts(start: TestJournal.at(0))
         for index in 0..<2000 { results.count(.good(.microseconds(900 + index * 3))) }
         for _ in 0..<14 { results.count(.failed) }
         results.count(.missed)
         let address = "https://shop.internal/healthz"
         let web = ProbeID(workload: "shop/web", name: address, source: "http", interval: .milliseconds(500))
-        let down = ProbeUpOrDownPeriod(
+        let down = ProbeStatusPeriod(
             start: TestJournal.at(30),
             end: TestJournal.at(37),
             isUp: false,
@@ -35,28 +35,28 @@ enum PeriodFixture {
         )
         let database = ProbeID(workload: "data/postgres", name: "up", source: "prometheus", interval: .seconds(15))
         return [
-            ProbeRecord(web, sources: [[.up(1, 30), down, .up(37, 400), .up(410, 1020)]], counts: results),
-            ProbeRecord(database, sources: [[.up(-3600, 7200)]]),
+            ProbeMeasurements(web, sources: [[.up(1, 30), down, .up(37, 400), .up(410, 1020)]], counts: results),
+            ProbeMeasurements(database, sources: [[.up(-3600, 7200)]]),
         ]
     }()
 
-    static let objective = NamedObjective("shop", 0.9995, over: 86_400)
+    static let objective = WorkloadSLO("shop", 0.9995, over: 86_400)
     static let whole = report(about: .everything)
 
-    static func report(about focus: ReportScope) -> PeriodReport {
-        PeriodReport([ReportGoldenTests.disruptiveRun], watch: watch, about: focus, objectives: [objective])
+    static func report(about focus: ReportScope) -> AvailabilityReport {
+        AvailabilityReport([ReportGoldenTests.disruptiveRun], watch: watch, about: focus, objectives: [objective])
     }
 }
 
-extension PeriodReport {
+extension AvailabilityReport {
     init(
         _ journals: [TestJournal] = [],
         watch: RecordedClusterHealth = RecordedClusterHealth(),
-        probes: [ProbeRecord] = PeriodFixture.probes,
-        on period: Interval = .day,
+        probes: [ProbeMeasurements] = PeriodFixture.probes,
+        on period: TimeRange = .day,
         now: Double = 43_200,
         about focus: ReportScope = .everything,
-        objectives: [NamedObjective] = []
+        objectives: [WorkloadSLO] = []
     ) {
         let runs = journals.map(\.entry)
         self = AvailabilityHistory(
@@ -69,7 +69,7 @@ extension PeriodReport {
         .report(on: ReportPeriod(period, name: "that day", zone: .gmt), about: focus, objectives: objectives)
     }
 
-    var table: String { PeriodTextRenderer.render(self, width: 120, color: false) }
+    var table: String { TextReportRenderer.render(self, width: 120, color: false) }
 
     func page(in language: ReportLanguage = .en) -> String { HTMLReportPage.render(self, language: language) }
 
@@ -80,30 +80,30 @@ extension PeriodReport {
     func node(_ name: String = "w-1") -> Node? { nodes.first { $0.node == name } }
 }
 
-extension PeriodReport.AvailabilityStatistics {
+extension AvailabilityReport.AvailabilityStatistics {
     /// The seconds of planned downtime and of unplanned downtime.
     var plannedAndUnplannedSeconds: [Double] { [secondsDownPlanned, secondsDownUnplanned] }
 }
 
-extension Interval {
+extension TimeRange {
     static let day = seconds(-43_200, 43_200)
 
-    static func seconds(_ start: Double, _ end: Double) -> Interval {
-        Interval(from: TestJournal.at(start), to: TestJournal.at(end))
+    static func seconds(_ start: Double, _ end: Double) -> TimeRange {
+        TimeRange(from: TestJournal.at(start), to: TestJournal.at(end))
     }
 }
 
 extension HealthTimeline {
     /// Builds a timeline from tuples of the start second, the healthy pods and the wanted pods.
     static func steps(_ steps: [(Double, Int, Int)]) -> HealthTimeline {
-        HealthTimeline(steps.map { Step(at: TestJournal.at($0.0), healthy: $0.1, wanted: $0.2) })
+        HealthTimeline(steps.map { DataPoint(at: TestJournal.at($0.0), healthy: $0.1, wanted: $0.2) })
     }
 
     static func steps(_ steps: (Double, Int, Int)...) -> HealthTimeline { .steps(steps) }
 
     /// A copy that is unobserved from this second on.
     func lost(at second: Double) -> HealthTimeline {
-        HealthTimeline(steps + [Step(at: TestJournal.at(second), healthy: 0, wanted: 0, observed: false)])
+        HealthTimeline(steps + [DataPoint(at: TestJournal.at(second), healthy: 0, wanted: 0, observed: false)])
     }
 }
 
@@ -115,23 +115,23 @@ extension RecordedClusterHealth {
     }
 
     /// The record of a watcher that ran only during `spans`.
-    func seen(in spans: Interval...) -> RecordedClusterHealth {
+    func seen(in spans: TimeRange...) -> RecordedClusterHealth {
         var watch = RecordedClusterHealth(workloads.mapValues { $0.restricted(to: spans) })
         (watch.nodes, watch.spans) = (nodes.mapValues { $0.restricted(to: spans) }, spans)
         return watch
     }
 }
 
-extension ProbeUpOrDownPeriod {
-    static func up(_ start: Double, _ end: Double) -> ProbeUpOrDownPeriod {
-        ProbeUpOrDownPeriod(start: TestJournal.at(start), end: TestJournal.at(end), isUp: true, sinceLastSuccess: .zero)
+extension ProbeStatusPeriod {
+    static func up(_ start: Double, _ end: Double) -> ProbeStatusPeriod {
+        ProbeStatusPeriod(start: TestJournal.at(start), end: TestJournal.at(end), isUp: true, sinceLastSuccess: .zero)
     }
 }
 
-extension NamedObjective {
+extension WorkloadSLO {
     /// An objective for all workloads of a namespace. `window` is in seconds.
     init(_ namespace: String, _ availability: Double, over window: Int, countsPlanned: Bool = true) {
-        let objective = AvailabilityObjective(
+        let objective = AvailabilitySLO(
             availability: availability,
             window: .seconds(window),
             countsPlanned: countsPlanned

@@ -26,7 +26,7 @@ struct PeriodReportTests {
     }
 
     @Test func `a period that ends in the future ends now`() {
-        let report = PeriodReport(
+        let report = AvailabilityReport(
             [ReportGoldenTests.disruptiveRun],
             watch: PeriodFixture.watch,
             on: .seconds(-43_200, 400_000)
@@ -35,7 +35,7 @@ struct PeriodReportTests {
     }
 
     @Test func `a period before anything was seen has no figures`() {
-        let report = PeriodReport(
+        let report = AvailabilityReport(
             [ReportGoldenTests.disruptiveRun],
             watch: PeriodFixture.watch,
             on: .seconds(-90_000, -80_000)
@@ -48,7 +48,7 @@ struct PeriodReportTests {
     @Test func `a killed run that was never resumed counts as ended before the next run`() {
         var next = TestJournal([510: .cordon, 600: .uncordon, 601: .finished])
         (next.run.id, next.run.startedAt) = ("r-2", TestJournal.at(500))
-        let report = PeriodReport([TestJournal([1: .cordon, 21: .drain]), next])
+        let report = AvailabilityReport([TestJournal([1: .cordon, 21: .drain]), next])
         #expect(report.node()?.secondsOutOfService == 110)
         #expect(report.runs.map(\.seconds) == [21, 101] && report.runs.map(\.state) == [.crashed, .finished])
     }
@@ -58,7 +58,7 @@ struct PeriodReportTests {
         first.workload(.database, of: 1, [0: 1, 5: 0, 15: 1])
         var second = first
         second.run.id = "r-2"
-        let report = PeriodReport([first, second])
+        let report = AvailabilityReport([first, second])
         #expect(report.workload(.database)?.figures.secondsDown == 10)
         #expect(report.workload(.database)?.figures.outages == 1)
         #expect(report.node()?.secondsOutOfService == 19 && report.observation.secondsObserved == 30)
@@ -66,7 +66,7 @@ struct PeriodReportTests {
 
     @Test func `a workload that was deleted and made again is not down between`() throws {
         let watch = RecordedClusterHealth([.web: .steps((-40_000, 2, 2), (0, 0, 0), (100, 0, 2), (130, 2, 2))])
-        let web = try #require(PeriodReport(watch: watch).workload(.web)).figures
+        let web = try #require(AvailabilityReport(watch: watch).workload(.web)).figures
         #expect(web.secondsDown == 30 && web.secondsObserved == 83_200)
     }
 
@@ -74,7 +74,7 @@ struct PeriodReportTests {
         var watch = RecordedClusterHealth([.database: .steps((-50_000, 1, 1))])
         watch.workloads[.web] = .steps((-43_200, 0, 2), (-42_200, 2, 2), (-41_200, 0, 0))
         (watch.nodes["w-1"], watch.zones) = (.steps((-43_200, 0, 1), (-42_200, 1, 1), (-41_200, 0, 0)), ["w-1": "a"])
-        let report = PeriodReport(watch: watch, objectives: [PeriodFixture.objective])
+        let report = AvailabilityReport(watch: watch, objectives: [PeriodFixture.objective])
         let web = try #require(report.workload(.web)?.figures)
         #expect(web.secondsObserved == 2000 && web.availability == 0.5 && web.coverage == 1 && web.mttr == 1000)
         #expect(abs((report.totals.availability ?? 0) - 87_400.0 / 88_400) < 1e-12)
@@ -87,7 +87,7 @@ struct PeriodReportTests {
             .web: .steps((-50_000, 2, 2), (-45_000, 0, 0)), .database: .steps((-50_000, 0, 1)),
         ])
         watch.nodes["old"] = .steps((-50_000, 1, 1), (-45_000, 0, 0))
-        let report = PeriodReport(watch: watch)
+        let report = AvailabilityReport(watch: watch)
         #expect(report.workloads.map(\.workload) == ["shop/db"] && report.totals.availability == 0)
         #expect(report.nodes.isEmpty)
     }
@@ -100,8 +100,12 @@ struct PeriodReportTests {
             "old": .steps((0, 1, 1), (100, 0, 1), (130, 0, 0)),
             "same": .steps((0, 1, 1), (130, 0, 0), (400, 1, 1)).countingAbsence,
         ]
-        let time = Interval.seconds(0, 1000)
-        let report = PeriodReport(watch: RecordedClusterHealth([:], nodes: nodes).seen(in: time), on: time, now: 1000)
+        let time = TimeRange.seconds(0, 1000)
+        let report = AvailabilityReport(
+            watch: RecordedClusterHealth([:], nodes: nodes).seen(in: time),
+            on: time,
+            now: 1000
+        )
         #expect(report.nodes.map(\.node) == ["new", "old", "same"])
         #expect(report.nodes.map(\.figures.secondsDown) == [20, 30, 270])
         #expect(report.nodes.map(\.figures.outages) == [1, 1, 1] && report.node("new")?.figures.secondsObserved == 600)
@@ -111,12 +115,12 @@ struct PeriodReportTests {
         var journal = TestJournal([100: .finished])
         journal.workload(.web, of: 3, [0: 1])
         journal.budget(.web, over: [.web], of: 2, [50: 1, 60: 2])
-        #expect(PeriodReport([journal]).workload(.web)?.figures.secondsBelowBudget == 10)
+        #expect(AvailabilityReport([journal]).workload(.web)?.figures.secondsBelowBudget == 10)
     }
 
     @Test func `a workload that was never seen to recover has no time to repair, and is named`() {
         let watch = RecordedClusterHealth([.web: .steps((-50_000, 3, 3), (0, 0, 3))]).seen(in: .seconds(-43_200, 60))
-        let report = PeriodReport(watch: watch)
+        let report = AvailabilityReport(watch: watch)
         #expect(report.totals.secondsDown == 60 && report.totals.mttr == nil)
         #expect(report.table.contains("\nstill down when last seen: shop/web\n"))
         #expect(!report.table.contains("mean time to repair") && report.page().contains("still down when last seen"))
@@ -125,7 +129,7 @@ struct PeriodReportTests {
     @Test func `a workload that changes too often for a chart is drawn coarser, and to the end`() throws {
         let blips: [(Double, Int, Int)] = (0..<3000).map { (Double($0) * 10, $0 % 2, 1) }
         let day: [(Double, Int, Int)] = [(-50_000, 1, 1)] + blips + [(30_000, 1, 1)]
-        let report = PeriodReport(watch: RecordedClusterHealth([.web: .steps(day)]))
+        let report = AvailabilityReport(watch: RecordedClusterHealth([.web: .steps(day)]))
         let web = try #require(report.workload(.web))
         let steps = try #require(web.readiness)
         #expect(web.readinessJoined == true && steps.count < 2000 && steps.first?.healthy == 1)
@@ -157,7 +161,7 @@ struct PeriodReportTests {
         ])
         let cart: [(Double, Int, Int)] = isDisrupted ? [(-50_000, 1, 1), (0, 0, 1), (9, 1, 1)] : [(-50_000, 1, 1)]
         watch.workloads[.deployment("cart")] = .steps(cart)
-        let report = PeriodReport(watch: watch)
+        let report = AvailabilityReport(watch: watch)
         #expect(report.table.contains("\n\(count) stayed healthy; no data of 1 workload\n"))
         #expect(report.page().contains(message))
         #expect(report.page().contains("Workloads without data: <span translate=\"no\">1<"))
@@ -166,14 +170,19 @@ struct PeriodReportTests {
     @Test func `a kind without replicas has data as long as its budget was seen`() {
         var watch = RecordedClusterHealth([:])
         (watch.budgets, watch.selections) = ([.web: .steps((-50_000, 2, 2))], [.web: [.agent]])
-        let text = PeriodReport(watch: watch).table
+        let text = AvailabilityReport(watch: watch).table
         #expect(text.contains("\n1 workload stayed healthy\n") && !text.contains("no data of"), "\(text)")
     }
 }
 
 struct ObjectiveReportTests {
     @Test func `an objective without observations is not reported as kept`() throws {
-        let report = PeriodReport(probes: [], on: .seconds(0, 900), now: 1000, objectives: [PeriodFixture.objective])
+        let report = AvailabilityReport(
+            probes: [],
+            on: .seconds(0, 900),
+            now: 1000,
+            objectives: [PeriodFixture.objective]
+        )
         let objective = try #require(report.objectives.first)
         #expect(objective.isMet == nil && objective.availability == nil)
     }
@@ -183,7 +192,7 @@ struct ObjectiveReportTests {
         var watch = RecordedClusterHealth([.web: .steps((0, 3, 3)).lost(at: 86_400 * seen)])
         watch.spans = [.seconds(0, 86_400 * seen)]
         let objectives = [PeriodFixture.objective]
-        let report = PeriodReport(
+        let report = AvailabilityReport(
             watch: watch,
             probes: [],
             on: .seconds(0, 86_400),
@@ -198,7 +207,9 @@ struct ObjectiveReportTests {
         for start in stride(from: 0.0, to: 20_000, by: 1000) {
             watch.workloads[.deployment("preview-\(Int(start))")] = .steps((start, 1, 1), (start + 3600, 0, 0))
         }
-        let objective = try #require(PeriodReport(watch: watch, objectives: [PeriodFixture.objective]).objectives.first)
+        let objective = try #require(
+            AvailabilityReport(watch: watch, objectives: [PeriodFixture.objective]).objectives.first
+        )
         let time: Double = 86_400 + 20 * 3600
         #expect(objective.workloads.count == 21 && objective.isMet == false)
         #expect(abs(objective.counted.secondsAllowed - time * 0.0005) < 0.01)
@@ -211,8 +222,8 @@ struct ObjectiveReportTests {
     @Test(arguments: [(-43_200.0, -43_200.0, false), (20_000, 20_000, true), (43_100, 39_600, true)])
     func `a period longer than the window is judged as a whole`(start: Double, from: Double, kept: Bool) throws {
         let watch = RecordedClusterHealth([.web: .steps((-50_000, 3, 3), (0, 0, 3), (1000, 3, 3))])
-        let hour = NamedObjective("shop", 0.999, over: 3600)
-        let report = PeriodReport(watch: watch, on: .seconds(start, 43_200), objectives: [hour])
+        let hour = WorkloadSLO("shop", 0.999, over: 3600)
+        let report = AvailabilityReport(watch: watch, on: .seconds(start, 43_200), objectives: [hour])
         let objective = try #require(report.objectives.first)
         #expect(objective.from == TestJournal.at(from).description && objective.isMet == kept)
         #expect(objective.burnRates.map(\.rate) == [0])
@@ -221,12 +232,12 @@ struct ObjectiveReportTests {
     @Test func `two objectives for one workload, or a changed probe interval, give no duplicate series`() {
         let probes = [1, 5].map { seconds in
             let id = ProbeID(workload: "shop/web", name: "port", source: "tcp", interval: .seconds(seconds))
-            return ProbeRecord(id, sources: [[.up(0, 60)]])
+            return ProbeMeasurements(id, sources: [[.up(0, 60)]])
         }
         let terms = [(0.999, 30, true), (0.99, 30, true), (0.999, 7, true), (0.999, 30, false), (0.999, 30, true)]
-        let objectives = terms.map { NamedObjective("shop", $0, over: $1 * 86_400, countsPlanned: $2) }
-        let text = PeriodMetricsRenderer.render(
-            PeriodReport(watch: PeriodFixture.watch, probes: probes, objectives: objectives)
+        let objectives = terms.map { WorkloadSLO("shop", $0, over: $1 * 86_400, countsPlanned: $2) }
+        let text = OpenMetricsReportRenderer.render(
+            AvailabilityReport(watch: PeriodFixture.watch, probes: probes, objectives: objectives)
         )
         let series = text.split(separator: "\n").filter { !$0.hasPrefix("#") }.compactMap {
             $0.split(separator: "} ").first

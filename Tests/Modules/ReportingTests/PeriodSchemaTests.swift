@@ -20,13 +20,13 @@ struct PeriodSchemaTests {
         var journal = TestJournal()
         journal.isRunning = false
         let id = ProbeID(workload: "", name: "control plane", source: "api", interval: .seconds(5))
-        let report = PeriodReport([journal], probes: [ProbeRecord(id, sources: [[.up(0, 60)]])], now: 60)
+        let report = AvailabilityReport([journal], probes: [ProbeMeasurements(id, sources: [[.up(0, 60)]])], now: 60)
         #expect(report.controlPlane != nil && report.runs.map(\.state) == [.crashed])
         #expect(schemaErrors(try TestJSON(of: report), schema, at: "report") == [])
     }
 
     @Test func `the schema knows the notices of steps`() throws {
-        let report = PeriodReport([StepNoticeTests.journal])
+        let report = AvailabilityReport([StepNoticeTests.journal])
         #expect(report.runs.first?.notices?.count == 2)
         #expect(schemaErrors(try TestJSON(of: report), schema, at: "report") == [])
     }

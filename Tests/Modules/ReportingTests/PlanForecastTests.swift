@@ -22,10 +22,12 @@ struct PlanForecastTests {
     /// lose one pod at a time.
     private func wave(_ nodes: [String], rounds: Int = 1, stay: WorkloadID? = nil, limit: [WorkloadID] = []) -> Wave {
         let moves = nodes.flatMap { node in
-            cluster.pods(on: node).map { PlannedMove(pod: $0.id, from: node, to: $0.workload == stay ? node : "n-9") }
+            cluster.pods(on: node).map {
+                PlannedPodMove(pod: $0.id, from: node, to: $0.workload == stay ? node : "n-9")
+            }
         }
         let budgets = limit.map {
-            WaveDisruptionBudgetUsage(budget: "\($0)", evictions: 1, allowed: 1, isDefault: true)
+            DisruptionBudgetUsage(budget: "\($0)", evictions: 1, allowed: 1, isDefault: true)
         }
         return Wave(number: nodes[0] == "n-1" ? 1 : 2, rounds: rounds, nodes: nodes, moves: moves, budgets: budgets)
     }
@@ -55,8 +57,8 @@ struct PlanForecastTests {
 
     @Test func `an error budget covers all workloads of the objective, and excluded maintenance spends none`() throws {
         func expected(_ planned: Bool, _ matches: @escaping @Sendable (WorkloadID) -> Bool) -> ErrorBudgetForecast? {
-            let objective = AvailabilityObjective(availability: 0.99, window: .seconds(10_000), countsPlanned: planned)
-            let named = NamedObjective(name: "all", objective: objective, matches: matches)
+            let objective = AvailabilitySLO(availability: 0.99, window: .seconds(10_000), countsPlanned: planned)
+            let named = WorkloadSLO(name: "all", objective: objective, matches: matches)
             return ErrorBudgetForecast(named, forecast(wave(["n-2"])), in: cluster)
         }
         let counted = try #require(expected(true) { _ in true })

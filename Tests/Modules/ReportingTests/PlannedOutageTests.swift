@@ -37,7 +37,7 @@ struct PlannedOutageTests {
                 }
             }
             journal.events.sort { $0.at < $1.at }
-            let report = PeriodReport([journal])
+            let report = AvailabilityReport([journal])
             for (id, expected) in downtime {
                 let found = try #require(report.workload(id)).figures.plannedAndUnplannedSeconds
                 #expect(zip(found, expected).allSatisfy { abs($0 - $1) < 0.01 }, "seed \(seed), \(id): \(found)")
@@ -58,7 +58,7 @@ struct PlannedOutageTests {
         journal.evictionRequests = [EvictionRequest(node: "w-1", pod: pod, uid: "db-0", at: TestJournal.at(10))]
         if let answer { journal.add([40: answer]) }
         journal.workload(.database, of: 1, [0: 1, 11: 0, 23: 1, 300: 0, 307: 1])
-        let workload = try #require(PeriodReport([journal]).workload(.database))
+        let workload = try #require(AvailabilityReport([journal]).workload(.database))
         #expect(workload.figures.plannedAndUnplannedSeconds == (isPlanned ? [12, 7] : [0, 19]))
         #expect(workload.outages.compactMap(\.cause?.node) == (isPlanned ? ["w-1"] : []))
     }
@@ -72,7 +72,7 @@ struct PlannedOutageTests {
     ) -> [Double]? {
         var journal = TestJournal([1: .cordon, 2: .eviction(of: "db-0")])
         journal.add(later)
-        let report = PeriodReport([journal], watch: RecordedClusterHealth([.database: .steps(steps)]))
+        let report = AvailabilityReport([journal], watch: RecordedClusterHealth([.database: .steps(steps)]))
         return report.workload(.database)?.figures.plannedAndUnplannedSeconds
     }
 
@@ -122,13 +122,13 @@ struct PlannedOutageTests {
     ]
 
     /// - Parameter workloads: Workloads that are down for ten seconds after the eviction.
-    private func report(moving pod: String, _ workloads: [String]) -> PeriodReport {
+    private func report(moving pod: String, _ workloads: [String]) -> AvailabilityReport {
         // A Deployment without pods, like one that only provides the template for an Argo Rollout.
         var watch = RecordedClusterHealth([.web: .steps((-50_000, 0, 0))])
         for id in workloads.compactMap({ WorkloadID($0) }) {
             watch.workloads[id] = .steps((-50_000, 1, 1), (2, 0, 1), (12, 1, 1))
         }
-        return PeriodReport(
+        return AvailabilityReport(
             [TestJournal([0: .cordon, 1: .eviction(of: pod), 3: .end(of: pod), 20: .finished])],
             watch: watch
         )
@@ -152,18 +152,18 @@ struct PlannedOutageTests {
     func `an API outage is planned only while a node with the API server or etcd is out`(name: String, planned: Double)
     {
         let pod = PodID(namespace: "kube-system", name: "\(name)-w-1")
-        var journal = TestJournal([0: .measured(node: "w-1", fitness: NodeReadiness(staticPods: [pod]))])
+        var journal = TestJournal([0: .readinessRecorded(node: "w-1", readiness: NodeReadiness(staticPods: [pod]))])
         journal.addMaintenance(from: 1)
         journal.add([50: .finished])
         let id = ProbeID(workload: "kube-system/control-plane", name: "API", source: "api", interval: .seconds(5))
-        let down = ProbeUpOrDownPeriod(
+        let down = ProbeStatusPeriod(
             start: TestJournal.at(5),
             end: TestJournal.at(35),
             isUp: false,
             sinceLastSuccess: .zero
         )
-        let probe = ProbeRecord(id, sources: [[.up(0, 5), down, .up(35, 60)]])
-        let report = PeriodReport([journal], probes: [probe], now: 60)
+        let probe = ProbeMeasurements(id, sources: [[.up(0, 5), down, .up(35, 60)]])
+        let report = AvailabilityReport([journal], probes: [probe], now: 60)
         #expect(report.controlPlane?.figures.plannedAndUnplannedSeconds == [planned, 30 - planned])
     }
 }

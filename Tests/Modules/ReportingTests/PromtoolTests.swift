@@ -15,7 +15,7 @@ import Testing
         process.standardOutput = writing
         process.standardError = writing
         try process.run()
-        reading.fileHandleForWriting.write(Data(PeriodMetricsRenderer.render(PeriodFixture.whole).utf8))
+        reading.fileHandleForWriting.write(Data(OpenMetricsReportRenderer.render(PeriodFixture.whole).utf8))
         try reading.fileHandleForWriting.close()
         let output = try writing.fileHandleForReading.readToEnd() ?? Data()
         process.waitUntilExit()

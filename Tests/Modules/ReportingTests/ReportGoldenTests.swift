@@ -23,8 +23,8 @@ struct ReportGoldenTests {
     @Test func `a period report matches its golden files in every format`() throws {
         let report = PeriodFixture.whole
         try GoldenFile.expect(report.table, is: "period.txt")
-        try GoldenFile.expect(PeriodCSVRenderer.render(report), is: "period.csv")
-        try GoldenFile.expect(PeriodMetricsRenderer.render(report), is: "period.prom")
+        try GoldenFile.expect(CSVReportRenderer.render(report), is: "period.csv")
+        try GoldenFile.expect(OpenMetricsReportRenderer.render(report), is: "period.prom")
         try GoldenFile.expect(json(report), is: "period.json")
         try GoldenFile.expect(report.page(in: .en), is: "period.en.html")
         try GoldenFile.expect(report.page(in: .ko), is: "period.ko.html")
@@ -60,7 +60,7 @@ struct ReportGoldenTests {
         journal.addMaintenance(first, from: 1)
         journal.add([44: .waveEnd, 44.4: .waveAdmitted(wave: 2, healthy: [])])
         journal.add([45: .cordoned(node: "worker-2"), 60: .drained(node: "worker-2")])
-        let report = StepReport(name: "kernel", outcome: .failed, attempts: 3, failure: "exit 1")
+        let report = PlaybookStepResult(name: "kernel", outcome: .failed, attempts: 3, failure: "exit 1")
         journal.add([190: .stepFinished(node: "worker-2", step: 0, report: report)])
         journal.add([190: .nodeFailed(node: "worker-2", phase: .inMaintenance, reason: "step kernel failed: exit 1")])
         journal.add([191: .halted(reason: "worker-2: step kernel failed: exit 1")])

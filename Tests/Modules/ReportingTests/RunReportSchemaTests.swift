@@ -37,7 +37,7 @@ struct RunReportSchemaTests {
             #expect(try JSONDecoder().decode(SingleRunReport.self, from: JSONEncoder().encode(report)) == report)
         }
         let period = PeriodFixture.whole
-        #expect(try JSONDecoder().decode(PeriodReport.self, from: JSONEncoder().encode(period)) == period)
+        #expect(try JSONDecoder().decode(AvailabilityReport.self, from: JSONEncoder().encode(period)) == period)
     }
 
     private static func differences(_ value: TestJSON, _ schema: TestJSON, at path: String) -> [String] {

@@ -64,7 +64,7 @@ struct RunReportTests {
     // MARK: Nobody is told that something was done that was not
 
     /// A run with two nodes, of which the second is skipped.
-    private func skipping(because reason: SkipReason = .cordoned(by: nil)) -> TestJournal {
+    private func skipping(because reason: NodeSkipReason = .cordoned(by: nil)) -> TestJournal {
         var journal = TestJournal(waves: [["w-1"], ["w-2"]], [0.2: .admission])
         journal.addMaintenance(from: 1)
         journal.add([44: .waveEnd, 45: .skipped(node: "w-2", because: reason), 46: .finished])
@@ -90,8 +90,8 @@ struct RunReportTests {
         #expect(SkippedNodeEntry.all(of: journal.plan, journal.events).isEmpty)
     }
 
-    @Test(arguments: [SkipReason.gone, SkipReason.alreadyAt(version: Version(major: 1, minor: 36, patch: 2))])
-    func `a node that is gone, or already at the target version, is not listed as skipped`(reason: SkipReason) {
+    @Test(arguments: [NodeSkipReason.gone, NodeSkipReason.alreadyAt(version: Version(major: 1, minor: 36, patch: 2))])
+    func `a node that is gone, or already at the target version, is not listed as skipped`(reason: NodeSkipReason) {
         let journal = skipping(because: reason)
         #expect(SkippedNodeEntry.all(of: journal.plan, journal.events).isEmpty)
     }
@@ -113,7 +113,7 @@ struct RunReportTests {
         let version = Version(major: 1, minor: 34, patch: 3)
         journal.plan.request.trialPhase = TrialPhase(kind, from: version, to: version)
         #expect(journal.text().hasPrefix(title))
-        #expect(PeriodReport([journal]).runs.map(\.purpose) == ["service"])
+        #expect(AvailabilityReport([journal]).runs.map(\.purpose) == ["service"])
     }
 
     // MARK: A run whose process is gone
@@ -129,7 +129,7 @@ struct RunReportTests {
         var journal = TestJournal([10: .admission])
         journal.workload(.web, of: 2, [0: 1])
         journal.isRunning = isAtWork
-        #expect(PeriodReport([journal], on: .seconds(0, 5000), now: 5000).observation.secondsObserved == seen)
+        #expect(AvailabilityReport([journal], on: .seconds(0, 5000), now: 5000).observation.secondsObserved == seen)
     }
 
     @Test(arguments: [(5.0, 10.0), (14, 14)])
@@ -147,11 +147,11 @@ struct RunReportTests {
     private func day(
         _ workloads: [WorkloadID: HealthTimeline],
         then later: TestJournal.TimedEvents = [:]
-    ) -> PeriodReport {
+    ) -> AvailabilityReport {
         var journal = crashed([1: .cordon, 2: .eviction(of: "db-0"), 10: .drain])
         journal.add(later)
         let node = HealthTimeline.steps((-50_000, 1, 1), (9000, 0, 1), (9060, 1, 1))
-        return PeriodReport([journal], watch: RecordedClusterHealth(workloads, nodes: ["w-1": node]))
+        return AvailabilityReport([journal], watch: RecordedClusterHealth(workloads, nodes: ["w-1": node]))
     }
 
     @Test func `after a crash, outages are unplanned again`() {
@@ -174,6 +174,6 @@ struct RunReportTests {
     }
 
     @Test func `a run that crashed before its first entry is listed`() {
-        #expect(PeriodReport([crashed([:])]).runs.map(\.seconds) == [0])
+        #expect(AvailabilityReport([crashed([:])]).runs.map(\.seconds) == [0])
     }
 }

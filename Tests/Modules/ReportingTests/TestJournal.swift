@@ -81,7 +81,7 @@ struct TestJournal {
 
     /// The report as `evenkeel report` prints it.
     func text(now: Double = 1000, width: Int = 100, color: Bool = false) -> String {
-        PeriodTextRenderer.render(
+        TextReportRenderer.render(
             RunReportBuilder(entry, now: Self.at(now)).period(in: .gmt),
             width: width,
             color: color
@@ -102,7 +102,7 @@ extension RunEvent {
     static let haltAsAsked = RunEvent.halted(reason: "interrupted")
 
     static func step(_ name: String, _ index: Int = 0, on node: String = "w-1") -> RunEvent {
-        .stepFinished(node: node, step: index, report: StepReport(name: name, outcome: .done))
+        .stepFinished(node: node, step: index, report: PlaybookStepResult(name: name, outcome: .done))
     }
 
     static func eviction(of pod: String, uid: String? = nil, from node: String = "w-1") -> RunEvent {
@@ -145,7 +145,7 @@ extension PlanRequest {
 
 extension Plan {
     init(_ waves: [Wave], of request: PlanRequest = PlanRequest(purpose: .maintenance)) {
-        let (start, bounds) = (TestJournal.at(-60), PlanCostLowerBounds(waves: 1, rounds: 1, evictions: 0))
+        let (start, bounds) = (TestJournal.at(-60), MinimumPlanCost(waves: 1, rounds: 1, evictions: 0))
         self.init(
             request: request,
             policy: MaintenancePolicy(),

@@ -91,7 +91,9 @@ struct WorkloadReportTests {
         #expect(TestJournal([10: .halt, 100: .resumed, 110: .finished]).report().totals.duration == 110)
         #expect(try sums([10: .halt, 500: .resumed, 600: .finished], web: [0: 1, 501: 1]) == [0, 491, 0])
         // A resuming process records its session before any other event.
-        let kim = RunEvent.takenUp(by: RunSession(user: "kim@bastion", process: 7, release: "1", plan: "", steps: []))
+        let kim = RunEvent.sessionStarted(
+            by: RunSession(user: "kim@bastion", process: 7, release: "1", plan: "", steps: [])
+        )
         #expect(try sums([10: .halt, 500: kim, 500: .resumed, 600: .finished], web: [0: 1, 501: 1]) == [0, 491, 0])
     }
 
@@ -109,7 +111,9 @@ struct WorkloadReportTests {
         #expect(try web(story).secondsUnobserved == 52)
         #expect(story.report().workload(.database)?.secondsUnobserved == 0, "it is new")
         #expect(story.text().contains("2 workloads stayed healthy; up to 52 s not observed\n"))
-        #expect(PeriodReport([story], on: .seconds(0, 60), now: 100).workload(.web)?.figures.secondsUnobserved == 52)
+        #expect(
+            AvailabilityReport([story], on: .seconds(0, 60), now: 100).workload(.web)?.figures.secondsUnobserved == 52
+        )
     }
 
     @Test func `a watcher's data fills the time in which the run had no process`() throws {
@@ -121,7 +125,7 @@ struct WorkloadReportTests {
         let database = try #require(story.report(watch: watch).workload(.database))
         #expect(database.secondsDown == 8 && database.outages == 1 && database.secondsUnobserved == 0)
         #expect(story.report(watch: watch).workload(.web) == nil, "it was gone before the run")
-        let period = PeriodReport([story], watch: watch, on: .seconds(0, 60), now: 100)
+        let period = AvailabilityReport([story], watch: watch, on: .seconds(0, 60), now: 100)
         #expect(period.workload(.database)?.figures.secondsDown == 8)
     }
 }

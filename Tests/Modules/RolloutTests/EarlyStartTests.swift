@@ -10,7 +10,7 @@ struct EarlyStartTests {
             outline.pace = .eager
             change(&outline)
         }
-        machine.nodes.append(Node(name: "d", allocatable: Resources(cpu: 4000, pods: 10)))
+        machine.nodes.append(Node(name: "d", allocatable: ResourceAmounts(cpu: 4000, pods: 10)))
         machine.observe()
         return machine
     }
@@ -48,7 +48,8 @@ struct EarlyStartTests {
     }
 
     @Test func `a node has recovered once its own workloads are healthy, even if other nodes are out`() {
-        var machine = ready().begun([.joined(node: "b", healthy: []), .cordoned(node: "a"), .cordoned(node: "b")]) {
+        var machine = ready().begun([.startedEarly(node: "b", healthy: []), .cordoned(node: "a"), .cordoned(node: "b")])
+        {
             $0.pods[0].node = "a"
         }
         machine.pods[0] = .named("p", on: "d", ready: false)
@@ -75,7 +76,7 @@ struct EarlyStartTests {
         machine.pods = .web(on: "b", "c")
         machine.observe()
         #expect(machine.admit(1).earlyStartCandidates == [["b", "c", "d"]])
-        machine.record(.joined(node: "b", healthy: []))
+        machine.record(.startedEarly(node: "b", healthy: []))
         #expect(machine.askAgain(after: 10) == [["d"]])
     }
 }

@@ -8,7 +8,7 @@ struct ExternalMaintenanceTests {
     @Test func `an externally cordoned node is postponed, and skipped in the end`() {
         var machine = StateMachineHarness([["a"], ["b"]], steps: [])
         machine.nodes[0].unschedulable = true
-        #expect(machine.observe() == [.prove(wave: 1)])
+        #expect(machine.observe() == [.validateWave(wave: 1)])
         machine.record(.replanned(reason: "a is cordoned", waves: ["b", "a"].map { .init(rounds: 1, nodes: [$0]) }))
         machine.admit(1)
         machine.record(.emptied("b") + [.verified(node: "b"), .uncordoned(node: "b")])
@@ -22,13 +22,13 @@ struct ExternalMaintenanceTests {
         var early = StateMachineHarness { $0 = $0.ahead(by: .seconds(600)) }
         early.nodes[0].externalMaintenance = ExternalMaintenance(
             by: "Kim",
-            marker: MaintenanceHold.annotation,
+            marker: MaintenanceHoldAnnotation.annotation,
             state: .holding
         )
         early.nodes[0].externalMaintenance?.until = end
         var late = early
         #expect(early.observe(after: .seconds(59)) == [.record(.skipped(node: "a", because: .held(until: end)))])
-        #expect(late.observe(after: .seconds(60)) == [.prove(wave: 1)])
+        #expect(late.observe(after: .seconds(60)) == [.validateWave(wave: 1)])
     }
 
     /// The result after the first wave has failed validation for the whole timeout.

@@ -13,7 +13,7 @@ struct LastWaveTests {
         #expect(machine.stateMachine.isDoneForNow && machine.stateMachine.cordonedNodes.isEmpty)
         var next = StateMachineHarness(waves).begun(.maintained() + [.waveFinished(wave: 1)])
         next.play(wave: 2, on: "b")
-        #expect(next.record(.halted(reason: reason, code: .lastWave), .resumed) == [.prove(wave: 3)])
+        #expect(next.record(.halted(reason: reason, code: .lastWave), .resumed) == [.validateWave(wave: 3)])
         #expect(!next.stateMachine.isDoneForNow)
     }
 

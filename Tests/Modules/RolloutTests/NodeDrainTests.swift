@@ -87,7 +87,7 @@ struct NodeDrainTests {
         var machine = StateMachineHarness([["a"], ["b"]], pods: .web(on: "b", "c")).begun([.cordoned(node: "a")])
         #expect(machine.record(.failed(.draining, "shop/db-0 is still there")) == [.uncordon(node: "a")])
         #expect(machine.record(.uncordoned(node: "a")) == [.record(.waveFinished(wave: 1))])
-        #expect(machine.record(.waveFinished(wave: 1)) == [.prove(wave: 2)])
+        #expect(machine.record(.waveFinished(wave: 1)) == [.validateWave(wave: 2)])
     }
 
     @Test func `the StatefulSet pod with the highest ordinal is evicted first`() {

@@ -17,15 +17,15 @@ struct NodePreparationTests {
     @Test func `no wave is proven before all nodes are prepared`() {
         var machine = machine([["a"], ["b", "c"]])
         #expect(machine.record(prepared("c"), prepared("a")).isEmpty)
-        #expect(machine.record(prepared("b")) == [.prove(wave: 1)])
+        #expect(machine.record(prepared("b")) == [.validateWave(wave: 1)])
     }
 
     @Test func `a node that needs no maintenance is skipped and does not count as unfinished`() {
         var machine = machine()
         machine.record(.skipped(node: "a", because: .notNeeded))
         #expect(machine.record(prepared("b")) == [.record(.waveFinished(wave: 1))])
-        #expect(machine.record(.waveFinished(wave: 1)) == [.prove(wave: 2)])
-        #expect(SkipReason.notNeeded.code.leavesNothingToDo)
+        #expect(machine.record(.waveFinished(wave: 1)) == [.validateWave(wave: 2)])
+        #expect(NodeSkipReason.notNeeded.code.leavesNothingToDo)
     }
 
     @Test func `a node that cannot be prepared does not hold the others up`() {

@@ -19,7 +19,7 @@ struct NodeReturnTests {
         let fitness = NodeReadiness(agents: [network], devices: ["nvidia.com/gpu": 2])
         machine.nodes[0].allocatable.extended = ["nvidia.com/gpu": 2]
         machine.observe()
-        let measured = RunEvent.measured(node: "a", fitness: fitness)
+        let measured = RunEvent.readinessRecorded(node: "a", readiness: fitness)
         #expect(machine.admit(1) == [.record(measured), .cordon(node: "a")])
         machine.record([measured] + .emptied())
         (machine.pods[2].ready, machine.nodes[0].allocatable.extended) = (false, [:])
@@ -51,7 +51,7 @@ struct NodeReturnTests {
     }
 
     @Test func `the failure after the timeout names what the node lacks`() {
-        var machine = withAgent.begun([.measured(node: "a", fitness: NodeReadiness(agents: [network]))])
+        var machine = withAgent.begun([.readinessRecorded(node: "a", readiness: NodeReadiness(agents: [network]))])
         machine.record(.afterFirstStep)
         machine.pods[2].ready = false
         let first = machine.observe(after: .seconds(3600)).first
@@ -72,7 +72,7 @@ struct NodeReturnTests {
 
     /// A machine may reboot before the cluster notices its absence. Its Node object then still has the old status.
     @Test func `a rebooted node is verified only after its kubelet reports the new boot ID`() {
-        var report = StepReport(name: "patch", outcome: .done)
+        var report = PlaybookStepResult(name: "patch", outcome: .done)
         report.bootID = "new"
         var silent = StateMachineHarness().begun(.emptied() + [.stepFinished(node: "a", step: 0, report: report)]) {
             ($0.nodes[0].bootID, $0.nodes[0].heartbeat) = ("old", StateMachineHarness.start)

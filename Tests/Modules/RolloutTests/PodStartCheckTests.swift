@@ -46,7 +46,7 @@ struct PodStartCheckTests {
 
     @Test func `a node is verified only after its probe pod has started`() {
         var machine = maintained()
-        #expect(machine.observe() == [.probe(node: "a")])
+        #expect(machine.observe() == [.runProbePod(node: "a")])
         #expect(machine.observe(after: .seconds(5)).isEmpty)
         #expect(machine.record(.podStarted(node: "a", pod: nil)) == [.record(.verified(node: "a"))])
     }
@@ -59,7 +59,7 @@ struct PodStartCheckTests {
         #expect(machine.observe(after: .seconds(601)) == [.record(.failed(.verifying, reason))])
         #expect(machine.record(.failed(.verifying, reason)).isEmpty)
         #expect(!machine.stateMachine.wantsProbe(on: "a"))
-        #expect(machine.handle(.dropped(.probe(node: "a"))) == [.halt("a: \(reason)")])
+        #expect(machine.handle(.dropped(.runProbePod(node: "a"))) == [.halt("a: \(reason)")])
         #expect(machine.stateMachine.cordonedNodes == ["a"])
     }
 
@@ -75,7 +75,7 @@ struct PodStartCheckTests {
 
     @Test func `an abort uncordons a maintained node only after its probe pod has started`() {
         var machine = maintained()
-        #expect(machine.record(.aborting(by: "kim")) == [.probe(node: "a")])
+        #expect(machine.record(.aborting(by: "kim")) == [.runProbePod(node: "a")])
         #expect(machine.record(.podStarted(node: "a", pod: nil)) == [.uncordon(node: "a")])
     }
 
@@ -83,11 +83,11 @@ struct PodStartCheckTests {
     func `a broken node returns after an undo only if the step has one, and a pod starts`(hasUndo: Bool) {
         var machine = maintained { ($0.undoesFailures, $0.undoableSteps) = (true, hasUndo ? ["a": [0]] : [:]) }
         let effects = machine.record(.failed(.verifying, "no pod"))
-        #expect(effects == [hasUndo ? .undo(node: "a", step: 0) : .halt("a: no pod")])
+        #expect(effects == [hasUndo ? .undoStep(node: "a", step: 0) : .halt("a: no pod")])
         guard hasUndo else { return }
-        let undone = RunEvent.undone(node: "a", step: 0, report: StepReport(name: "undo", outcome: .done))
-        #expect(machine.record(undone) == [.probe(node: "a")])
-        #expect(machine.record(.left(node: "a", reason: "no pod starts there")) == [.halt("a: no pod")])
+        let undone = RunEvent.undone(node: "a", step: 0, report: PlaybookStepResult(name: "undo", outcome: .done))
+        #expect(machine.record(undone) == [.runProbePod(node: "a")])
+        #expect(machine.record(.leftCordoned(node: "a", reason: "no pod starts there")) == [.halt("a: no pod")])
         #expect(machine.stateMachine.cordonedNodes == ["a"])
     }
 
@@ -193,7 +193,7 @@ struct PodStartCheckTests {
         #expect(machine.record(.evicted("new")) == [.halt("a: \(reason)")])
         #expect(machine.stateMachine.cordonedNodes == ["a"])
         machine.replay([.halted(reason: reason), .resumed])
-        #expect(machine.observe() == [.probe(node: "a")])
+        #expect(machine.observe() == [.runProbePod(node: "a")])
     }
 
     @Test func `the last healthy pod of a workload stays while another pod tests the returned node`() {

@@ -12,19 +12,21 @@ struct ReasonCodeTests {
 
     @Test(arguments: ["a drain is running already", "is at v1.34.3 already", "is no longer in the cluster"])
     func `a node whose cordon a webhook refused is tried again, whatever the webhook says`(message: String) {
-        let reason = SkipReason.cordonDenied(message)
+        let reason = NodeSkipReason.cordonDenied(message)
         #expect(isTriedAgain(after: .skipped(node: "a", because: reason)))
         #expect(isTriedAgain(after: .skipped(node: "a", reason: reason.text, code: nil)))
         #expect(isTriedAgain(after: .skipped(node: "a", reason: message, code: .other)))
     }
 
     @Test(arguments: [
-        ("is no longer in the cluster", SkipCode.gone), ("has nothing to be done, as the playbook says", .notNeeded),
+        ("is no longer in the cluster", SkipReasonCode.gone),
+        ("has nothing to be done, as the playbook says", .notNeeded),
         ("is at v1.34.3 already", .atVersion), ("is at v1.34.3+k3s1 already", .atVersion),
         ("stays in service, as nothing can be done on it: locked already", .unreachable),
         ("is at work already", .other),
     ])
-    func `a skip of an older journal gets its code from the exact sentence`(reason: String, code: SkipCode) throws {
+    func `a skip of an older journal gets its code from the exact sentence`(reason: String, code: SkipReasonCode) throws
+    {
         let json = #"{"skipped":{"node":"a","reason":"\#(reason)"}}"#
         var machine = StateMachineHarness([["a"], ["b"]])
         machine.replay([try JSONDecoder().decode(RunEvent.self, from: Data(json.utf8))])
@@ -32,13 +34,13 @@ struct ReasonCodeTests {
     }
 
     @Test(arguments: [
-        ("wave 2 is done, and the run was to end there", HaltCode?.none, true),
+        ("wave 2 is done, and the run was to end there", HaltReasonCode?.none, true),
         ("a: step failed: wave 2 is done, and the run was to end there", nil, false),
         ("wave 2 is done, and the run was to end there", .other, false), ("other words", .lastWave, true),
     ])
     func `a halt is a planned end by its code, or by the exact sentence of an older journal`(
         reason: String,
-        code: HaltCode?,
+        code: HaltReasonCode?,
         isPlanned: Bool
     ) {
         var machine = StateMachineHarness([["a"], ["b"]])

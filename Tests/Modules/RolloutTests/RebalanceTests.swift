@@ -5,7 +5,9 @@ import Testing
 
 /// Tests the rebalancing between the return of the last node and the end of the run.
 struct RebalanceTests {
-    private func heavy(_ name: String) -> Pod { .named(name, on: "a") { $0.requests = Resources(cpu: 1500, pods: 1) } }
+    private func heavy(_ name: String) -> Pod {
+        .named(name, on: "a") { $0.requests = ResourceAmounts(cpu: 1500, pods: 1) }
+    }
 
     /// A run whose only wave has ended with all pods on `a`. The eviction of the first pod is requested.
     private func moving() throws -> StateMachineHarness {

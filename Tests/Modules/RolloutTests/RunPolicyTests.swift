@@ -19,8 +19,8 @@ struct RunPolicyTests {
         var (canary, other) = (soaking(), soaking(isCanary: false))
         canary.record(.waveFinished(wave: 1))
         #expect(canary.observe(after: .seconds(59)).isEmpty)
-        #expect(canary.observe(after: .seconds(1)) == [.prove(wave: 2)])
-        #expect(other.record(.waveFinished(wave: 1)) == [.prove(wave: 2)])
+        #expect(canary.observe(after: .seconds(1)) == [.validateWave(wave: 2)])
+        #expect(other.record(.waveFinished(wave: 1)) == [.validateWave(wave: 2)])
     }
 
     @Test func `a degraded workload after the canary delays the next wave, and later halts the run`() {
@@ -38,7 +38,7 @@ struct RunPolicyTests {
         machine.nodes[0].ready = false
         #expect(machine.observe(after: .seconds(70)).isEmpty)
         machine.nodes[0].ready = true
-        #expect(machine.observe(after: .seconds(1)) == [.prove(wave: 2)])
+        #expect(machine.observe(after: .seconds(1)) == [.validateWave(wave: 2)])
     }
 
     private static let newCanary = [
@@ -57,9 +57,9 @@ struct RunPolicyTests {
         let reason = "the canary lacks 1 maintained node, so b goes first"
         let replanned = RunEvent.replanned(reason: reason, waves: Self.newCanary)
         #expect(machine.observe() == [.record(replanned)])
-        #expect(machine.record(replanned) == [.prove(wave: 2)])
-        #expect(machine.play(wave: 2, on: "b").allSatisfy { $0 != .prove(wave: 3) })
-        #expect(machine.observe(after: .seconds(60)) == [.prove(wave: 3)])
+        #expect(machine.record(replanned) == [.validateWave(wave: 2)])
+        #expect(machine.play(wave: 2, on: "b").allSatisfy { $0 != .validateWave(wave: 3) })
+        #expect(machine.observe(after: .seconds(60)) == [.validateWave(wave: 3)])
     }
 
     @Test func `a canary that a replan dropped is restored`() {
@@ -75,7 +75,7 @@ struct RunPolicyTests {
         var machine = StateMachineHarness([["a"], ["a"]], pods: .web(on: "b", "c")) {
             ($0.waves[0].version, $0.waves[1].version) = (Version("1.29"), Version("v1.30.2"))
         }.begun(.maintained())
-        #expect(machine.record(.waveFinished(wave: 1)) == [.prove(wave: 2)])
+        #expect(machine.record(.waveFinished(wave: 1)) == [.validateWave(wave: 2)])
         #expect(machine.stateMachine.waveToProve?.nodes == ["a"])
         #expect(machine.admit(2) == [.cordon(node: "a")])
         #expect(machine.record(.emptied()) == [.step(0)])
@@ -98,7 +98,7 @@ struct RunPolicyTests {
         other.servers = ["a": target]
         #expect(other.observe() == [.record(.skipped(node: "a", because: .alreadyAt(version: target)))])
         machine.servers = ["a": Version(major: 1, minor: 35, patch: 2)]
-        #expect(machine.observe() == [.prove(wave: 1)])
+        #expect(machine.observe() == [.validateWave(wave: 1)])
         machine.admit(1)
         #expect(machine.record(.afterFirstStep).isEmpty)
         machine.servers = ["a": target]

@@ -8,7 +8,7 @@ struct RunStateMachineTests {
     @Test func `nothing happens before the cluster is observed, and a wave starts with its proof`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b"))
         #expect(machine.handle(.tick).isEmpty)
-        #expect(machine.observe() == [.prove(wave: 1)])
+        #expect(machine.observe() == [.validateWave(wave: 1)])
         #expect(machine.observe().isEmpty, "the proof is under way")
     }
 
@@ -17,15 +17,15 @@ struct RunStateMachineTests {
         machine.observe()
         #expect(machine.handle(.unproven(wave: 1)).isEmpty)
         #expect(machine.handle(.tick, after: .seconds(1)).isEmpty)
-        #expect(machine.handle(.tick, after: .seconds(2)) == [.prove(wave: 1)])
+        #expect(machine.handle(.tick, after: .seconds(2)) == [.validateWave(wave: 1)])
     }
 
     /// RabbitMQ's operator gives a broker a grace period of a week, but a drain lasts half an hour at most.
     @Test func `a grace period of a week does not make a wave too long for its window`() {
         let window = MaintenanceWindow(days: Set(0...6), start: 0, end: 120, zone: .utc)
-        var machine = StateMachineHarness(pods: .web(on: "a", "b")) { $0.windows = WindowSchedule([window]) }
+        var machine = StateMachineHarness(pods: .web(on: "a", "b")) { $0.windows = MaintenanceWindowSchedule([window]) }
         machine.pods[0].gracePeriod = 604_800
-        #expect(machine.observe() == [.prove(wave: 1)])
+        #expect(machine.observe() == [.validateWave(wave: 1)])
     }
 
     @Test func `no pod is evicted before every node of the wave is cordoned`() {
@@ -53,7 +53,7 @@ struct RunStateMachineTests {
 
     @Test func `a failed step keeps the node cordoned and halts the run`() {
         var machine = StateMachineHarness(pods: .web(on: "b", "c")).begun(.emptied())
-        let report = StepReport(name: "patch", outcome: .failed, failure: "exit status 3")
+        let report = PlaybookStepResult(name: "patch", outcome: .failed, failure: "exit status 3")
         machine.record(.stepFinished(node: "a", step: 0, report: report))
         #expect(machine.record(.failed(.inMaintenance, "exit status 3")) == [.halt("a: exit status 3")])
         #expect(machine.stateMachine.cordonedNodes == ["a"])
@@ -99,14 +99,14 @@ struct RunStateMachineTests {
     @Test func `a run resumed in mid-wave proves and maintains the nodes that it had uncordoned`() {
         var machine = replayed([["a", "b"]], halfBegun + [.patched(), .verified(node: "a"), .uncordoned(node: "a")])
         machine.replay([.halted(reason: "interrupted"), .resumed])
-        #expect(machine.observe() == [.prove(wave: 1)])
+        #expect(machine.observe() == [.validateWave(wave: 1)])
         #expect(machine.stateMachine.waveToProve?.nodes == ["b"])
         #expect(machine.admit(1) == [.cordon(node: "b")])
     }
 
     @Test func `a started node continues while the rest of its wave waits for a proof`() {
         var machine = replayed([["a", "b"], ["c"]], halfBegun + [.resumed])
-        #expect(machine.observe() == [.prove(wave: 1), .step(0)])
+        #expect(machine.observe() == [.validateWave(wave: 1), .step(0)])
     }
 
     @Test func `a replan keeps the node that was already started`() {

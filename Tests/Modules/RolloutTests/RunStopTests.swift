@@ -4,12 +4,12 @@ import Testing
 
 /// Tests what happens to nodes with started or finished maintenance when a run stops.
 struct RunStopTests {
-    private let gateCheck = RunEffect.checkGate(gate: "driver", place: .node("a"))
-    private let closed = RunEvent.gateClosed(gate: "driver", place: .node("a"), reason: "no driver")
+    private let gateCheck = RunEffect.checkGate(gate: "driver", point: .node("a"))
+    private let closed = RunEvent.gateFailed(gate: "driver", point: .node("a"), reason: "no driver")
 
     /// The maintenance of node `a` is finished, and its gate has not opened yet.
     private func maintained(_ last: RunEvent...) -> StateMachineHarness {
-        StateMachineHarness { $0.gates = GateNames(nodes: ["driver"]) }.begun(.afterFirstStep + last)
+        StateMachineHarness { $0.gates = HealthGateNames(nodes: ["driver"]) }.begun(.afterFirstStep + last)
     }
 
     @Test func `a stopping run does not uncordon a node before its gate has opened`() {
@@ -20,7 +20,7 @@ struct RunStopTests {
     }
 
     @Test func `a hurried stop halts without checking the node's gate`() {
-        var machine = maintained(.interrupted, .hurried)
+        var machine = maintained(.interrupted, .quickStopRequested)
         #expect(machine.record(.verified(node: "a")) == [.haltOnRequest])
     }
 
@@ -28,7 +28,7 @@ struct RunStopTests {
         var machine = maintained(.verified(node: "a"), closed, .halted(reason: "no driver"))
         #expect(machine.record(.aborting(by: "kim")) == [gateCheck])
         var open = machine
-        #expect(open.record(.gateOpened(gate: "driver", place: .node("a"))) == [.uncordon(node: "a")])
+        #expect(open.record(.gatePassed(gate: "driver", point: .node("a"))) == [.uncordon(node: "a")])
         #expect(machine.record(closed) == [.record(.aborted)])
         #expect(machine.stateMachine.nodes["a"]?.remark?.contains("no driver") == true)
     }
@@ -37,13 +37,13 @@ struct RunStopTests {
         var machine = StateMachineHarness().begun()
         #expect(machine.record(.interrupted, .cordoned(node: "a")) == [.uncordon(node: "a")])
         #expect(machine.record(.failed(.returning, "may not be uncordoned")) == [.haltOnRequest])
-        #expect(machine.record(.halted(reason: "interrupted"), .resumed) == [.prove(wave: 1)])
+        #expect(machine.record(.halted(reason: "interrupted"), .resumed) == [.validateWave(wave: 1)])
         #expect(machine.admit(1) == [.cordon(node: "a")])
     }
 
     @Test func `after a crash, a draining node needs a new proof, and is uncordoned without one`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b")).begun()
-        #expect(machine.record(.cordoned(node: "a"), .resumed) == [.prove(wave: 1)], "no pod leaves before")
+        #expect(machine.record(.cordoned(node: "a"), .resumed) == [.validateWave(wave: 1)], "no pod leaves before")
         var refuted = machine
         #expect(refuted.handle(.unproven(wave: 1, reason: "cp-2 is not Ready")) == [.uncordon(node: "a")])
         #expect(machine.admit(1) == [.eviction(of: "p")])
@@ -51,9 +51,9 @@ struct RunStopTests {
 
     @Test func `a node that refuses the login blocks no other node, and is named at the end`() {
         var machine = StateMachineHarness([["a"], ["b"]]).begun()
-        let reason = SkipReason.unreachable("login refused")
+        let reason = NodeSkipReason.unreachable("login refused")
         #expect(machine.record(.skipped(node: "a", because: reason)) == [.record(.waveFinished(wave: 1))])
-        #expect(machine.record(.waveFinished(wave: 1)) == [.prove(wave: 2)])
+        #expect(machine.record(.waveFinished(wave: 1)) == [.validateWave(wave: 2)])
         #expect(machine.play(wave: 2, on: "b") == [.halt("all other nodes are done, but a: \(reason.text)")])
     }
 
@@ -77,17 +77,17 @@ struct RunStopTests {
     private func reasonToLeave(after events: [RunEvent]) -> String? {
         var machine = StateMachineHarness(steps: ["patch", "restart"]).begun()
         machine.replay(.afterFirstStep + events)
-        for case .record(.left(_, let reason)) in machine.record(.aborting(by: "kim")) { return reason }
+        for case .record(.leftCordoned(_, let reason)) in machine.record(.aborting(by: "kim")) { return reason }
         return nil
     }
 
     @Test func `a step counts as begun only if the process may have died in it`() {
         let done = "step 1 of 2, “patch”, is done and has no undo"
         let half = "step 2 of 2, “restart”, may be half done and has no undo"
-        let stop: [RunEvent] = [.interrupted, .hurried, .halted(reason: "interrupted")]
+        let stop: [RunEvent] = [.interrupted, .quickStopRequested, .halted(reason: "interrupted")]
         #expect(reasonToLeave(after: stop) == done)
         #expect(reasonToLeave(after: stop + [.aborting(by: "kim")]) == done, "that abort died")
-        #expect(reasonToLeave(after: [.interrupted, .hurried]) == half)
+        #expect(reasonToLeave(after: [.interrupted, .quickStopRequested]) == half)
         #expect(reasonToLeave(after: stop + [.resumed]) == half)
     }
 }

@@ -10,7 +10,7 @@ struct StateMachineHarness {
     static let web = WorkloadID(kind: "Deployment", namespace: "shop", name: "web")
 
     var stateMachine: RunStateMachine
-    var nodes = ["a", "b", "c"].map { Node(name: $0, allocatable: Resources(cpu: 4000, pods: 10)) }
+    var nodes = ["a", "b", "c"].map { Node(name: $0, allocatable: ResourceAmounts(cpu: 4000, pods: 10)) }
     var pods: [Pod]
     var budgets: [DisruptionBudget] = []
     var workloads = [Workload(id: web, replicas: 2)]
@@ -152,7 +152,7 @@ extension RunEvent {
     }
 
     static func patched(_ node: String = "a") -> RunEvent {
-        .stepFinished(node: node, step: 0, report: StepReport(name: "patch", outcome: .done))
+        .stepFinished(node: node, step: 0, report: PlaybookStepResult(name: "patch", outcome: .done))
     }
 
     static func failed(_ phase: NodePhase, _ reason: String) -> RunEvent {
@@ -178,7 +178,7 @@ extension RunEffect {
     }
 
     static func step(_ step: Int, on node: String = "a") -> RunEffect {
-        .perform(node: node, step: step, rebootedFrom: nil)
+        .runStep(node: node, step: step, rebootedFrom: nil)
     }
     static func halt(_ reason: String) -> RunEffect { .record(.halted(reason: reason)) }
     static let haltOnRequest = RunEffect.record(.halted(reason: "interrupted", code: .interrupted))
@@ -189,6 +189,6 @@ extension [RunEffect] {
 
     /// The candidate nodes of each early start request.
     var earlyStartCandidates: [[String]] {
-        compactMap { if case .proveEarlyStart(let nodes, _) = $0 { nodes } else { nil } }
+        compactMap { if case .validateEarlyStart(let nodes, _) = $0 { nodes } else { nil } }
     }
 }

@@ -6,19 +6,19 @@ import Testing
 struct SteeringTaintTests {
     private let waves = [["a"], ["b"], ["c"]]
     private let written = RunEvent.steering(nodes: ["b", "c"])
-    private let marking = RunEffect.steer(nodes: ["b", "c"], mark: ["b", "c"], unmark: [])
+    private let marking = RunEffect.steer(nodes: ["b", "c"], taint: ["b", "c"], untaint: [])
 
-    private func marked(_ nodes: String...) -> RunEvent { .steered(nodes: nodes, trouble: nil) }
+    private func marked(_ nodes: String...) -> RunEvent { .steered(nodes: nodes, failure: nil) }
 
     @Test func `later nodes are recorded and tainted before the first proof, and untainted before their wave`() {
         var machine = StateMachineHarness(waves) { $0.steers = true }
         #expect(machine.observe() == [.record(written)])
         #expect(machine.record(written) == [marking])
         #expect(machine.handle(.tick).isEmpty, "the marks are being set")
-        #expect(machine.record(marked("b", "c")) == [.prove(wave: 1)])
-        #expect(machine.play(wave: 1, on: "a") == [.steer(nodes: ["c"], mark: [], unmark: ["b"])])
-        #expect(machine.record(marked("c")) == [.prove(wave: 2)])
-        #expect(machine.play(wave: 2, on: "b") == [.steer(nodes: [], mark: [], unmark: ["c"])])
+        #expect(machine.record(marked("b", "c")) == [.validateWave(wave: 1)])
+        #expect(machine.play(wave: 1, on: "a") == [.steer(nodes: ["c"], taint: [], untaint: ["b"])])
+        #expect(machine.record(marked("c")) == [.validateWave(wave: 2)])
+        #expect(machine.play(wave: 2, on: "b") == [.steer(nodes: [], taint: [], untaint: ["c"])])
         machine.admit(3)
         #expect(machine.record(.maintained("c") + [marked(), .waveFinished(wave: 3)]) == .end)
     }
@@ -27,7 +27,7 @@ struct SteeringTaintTests {
         var machine = StateMachineHarness(waves) { $0.steers = true }
         machine.observe()
         machine.record(written, marked("b", "c"), .admitted(0), .interrupted, .cordoned(node: "a"))
-        #expect(machine.record(.uncordoned(node: "a")) == [.steer(nodes: [], mark: [], unmark: ["b", "c"])])
+        #expect(machine.record(.uncordoned(node: "a")) == [.steer(nodes: [], taint: [], untaint: ["b", "c"])])
         #expect(machine.record(marked()) == [.haltOnRequest])
     }
 
@@ -42,7 +42,7 @@ struct SteeringTaintTests {
 
     @Test func `without steering, no node is tainted`() {
         var machine = StateMachineHarness(waves)
-        #expect(machine.observe() == [.prove(wave: 1)])
+        #expect(machine.observe() == [.validateWave(wave: 1)])
         #expect(machine.stateMachine.taintedNodes.isEmpty)
     }
 
@@ -50,10 +50,10 @@ struct SteeringTaintTests {
         let hops = zip(waves, ["1.31", "1.31", "1.32"]).enumerated().map { number, hop in
             Wave(number: number + 1, rounds: 1, nodes: hop.0, moves: [], version: Version(hop.1))
         }
-        #expect(PendingMaintenanceTaintTargets.nodes(of: hops, at: 0) == ["b"])
+        #expect(NodesToTaint.nodes(of: hops, at: 0) == ["b"])
         #expect(
-            PendingMaintenanceTaintTargets.nodes(of: hops, at: 1).isEmpty
-                && PendingMaintenanceTaintTargets.nodes(of: hops, at: 3).isEmpty
+            NodesToTaint.nodes(of: hops, at: 1).isEmpty
+                && NodesToTaint.nodes(of: hops, at: 3).isEmpty
         )
     }
 }

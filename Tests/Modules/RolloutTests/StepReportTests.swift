@@ -4,7 +4,7 @@ import Testing
 /// Tests the message for a failed step.
 struct StepReportTests {
     private func failureMessage(_ output: String) -> String {
-        StepReport(name: "upgrade", outcome: .failed, output: output, failure: "exit status 1").failureMessage
+        PlaybookStepResult(name: "upgrade", outcome: .failed, output: output, failure: "exit status 1").failureMessage
     }
 
     @Test func `the message of a failed step has the last line of its output`() {

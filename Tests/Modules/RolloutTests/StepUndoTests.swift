@@ -8,7 +8,7 @@ struct StepUndoTests {
 
     /// A run whose only step has failed. The node's failure is not recorded yet.
     private func failing(isUndone: Bool, undoesFailures: Bool = true) -> StateMachineHarness {
-        var report = StepReport(name: "patch", outcome: .failed, failure: "exit status 3")
+        var report = PlaybookStepResult(name: "patch", outcome: .failed, failure: "exit status 3")
         if isUndone { report.isUndone = true }
         var machine = StateMachineHarness(pods: .web(on: "b", "c")) {
             ($0.undoesFailures, $0.undoableSteps) = (undoesFailures, ["a": [0]])
@@ -18,8 +18,8 @@ struct StepUndoTests {
         return machine
     }
 
-    private func undone(_ step: Int, _ outcome: StepReport.Outcome = .done) -> RunEvent {
-        .undone(node: "a", step: step, report: StepReport(name: "undo", outcome: outcome))
+    private func undone(_ step: Int, _ outcome: PlaybookStepResult.Outcome = .done) -> RunEvent {
+        .undone(node: "a", step: step, report: PlaybookStepResult(name: "undo", outcome: outcome))
     }
 
     @Test func `a step that has already undone itself is not undone again`() {
@@ -29,8 +29,10 @@ struct StepUndoTests {
 
     @Test func `a failed step is undone, and the node stays cordoned if the undo fails`() {
         var machine = failing(isUndone: false)
-        #expect(machine.record(failure) == [.undo(node: "a", step: 0)])
-        #expect(machine.record(undone(0, .failed), .left(node: "a", reason: "no")) == [.halt("a: exit status 3")])
+        #expect(machine.record(failure) == [.undoStep(node: "a", step: 0)])
+        #expect(
+            machine.record(undone(0, .failed), .leftCordoned(node: "a", reason: "no")) == [.halt("a: exit status 3")]
+        )
         #expect(machine.stateMachine.cordonedNodes == ["a"])
     }
 
@@ -47,7 +49,7 @@ struct StepUndoTests {
         var machine = StateMachineHarness(steps: ["patch", "restart"], pods: .web(on: "b", "c")) {
             ($0.undoesFailures, $0.undoableSteps) = (true, ["a": [0, 1]])
         }.begun()
-        let restart = StepReport(name: "restart", outcome: phase == .inMaintenance ? .failed : .done)
+        let restart = PlaybookStepResult(name: "restart", outcome: phase == .inMaintenance ? .failed : .done)
         machine.replay(.emptied() + [.patched(), .stepFinished(node: "a", step: 1, report: restart)])
         machine.replay([.failed(phase, "it does not start")] + events + [.resumed])
         return machine
@@ -56,7 +58,7 @@ struct StepUndoTests {
     @Test func `a step runs again if its undo failed or the process died during it`() {
         var killed = resumed(after: undone(1), undoing)
         #expect(killed.observe() == [.step(0)])
-        var failed = resumed(after: undone(1), undoing, undone(0, .failed), .left(node: "a", reason: "no"))
+        var failed = resumed(after: undone(1), undoing, undone(0, .failed), .leftCordoned(node: "a", reason: "no"))
         #expect(failed.observe() == [.step(0)])
         var untouched = resumed(after: undone(1))
         #expect(untouched.observe() == [.step(1)], "nobody began with step 0")
@@ -70,7 +72,7 @@ struct StepUndoTests {
 
     @Test func `an abort repeats an undo during which the previous process died`() {
         var machine = resumed(after: undone(1), undoing)
-        #expect(machine.record(.aborting(by: "kim")) == [.undo(node: "a", step: 0)])
+        #expect(machine.record(.aborting(by: "kim")) == [.undoStep(node: "a", step: 0)])
         #expect(machine.record(undone(0)) == [.uncordon(node: "a")])
     }
 }

@@ -6,7 +6,9 @@ import Testing
 /// A run of `evenkeel maintain` or of the agent exits where an interactive run would sleep.
 struct UnattendedRunTests {
     /// The test begins at 00:16 on a Thursday, and this window closes at 01:00.
-    private static let thursdays = WindowSchedule([MaintenanceWindow(days: [4], start: 0, end: 60, zone: .utc)])
+    private static let thursdays = MaintenanceWindowSchedule([
+        MaintenanceWindow(days: [4], start: 0, end: 60, zone: .utc)
+    ])
     private static let hour = Duration.seconds(3600)
     private static let nextWindow = "Thu 1970-01-08 00:00 UTC"
 
@@ -30,7 +32,7 @@ struct UnattendedRunTests {
         #expect(machine.record(.patched(), .verified(node: "a")) == [.uncordon(node: "a")])
         let reason = "wave 2 waits for the maintenance window that opens at \(Self.nextWindow)"
         let effects = machine.record(.uncordoned(node: "a"), .waveFinished(wave: 1))
-        #expect(effects == (isUnattended ? waits(reason) : [.record(.held(reason: reason))]))
+        #expect(effects == (isUnattended ? waits(reason) : [.record(.nodeStartsPaused(reason: reason))]))
     }
 
     @Test func `with the pause policy, the run halts after the current step and keeps its node cordoned`() {
@@ -48,7 +50,7 @@ struct UnattendedRunTests {
         var machine = machine { ($0.waves[0].isCanary, $0.soak) = (true, .seconds(seconds)) }
         machine.observe()
         let effects = machine.play(wave: 1, on: "a")
-        let watches = RunEvent.held(reason: "the canary is watched for 10 min before the others start")
+        let watches = RunEvent.nodeStartsPaused(reason: "the canary is watched for 10 min before the others start")
         let halts = waits("wave 2 waits for the canary until Thu 1970-01-01 02:16 UTC")
         #expect(effects == (seconds == 600 ? [.record(watches)] : halts))
     }

@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 @Suite struct SSHCommandTests {
-    private static let ends: [(String, SSHExit)] = [
+    private static let ends: [(String, SSHExitStatus)] = [
         ("true", .status(0)), ("exit 3", .status(3)), ("no-such-command-here 2>/dev/null", .status(127)),
         ("kill -TERM $$", .signal("TERM")), ("kill -KILL $$", .signal("KILL")),
         ("exec >&- 2>&- <&-; sleep 0.3; exit 9", .status(9)),

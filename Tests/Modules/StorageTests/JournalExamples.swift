@@ -14,13 +14,13 @@ enum JournalExamples {
     static let web = WorkloadID(kind: "Deployment", namespace: "shop", name: "web")
     static let database = WorkloadID(kind: "StatefulSet", namespace: "shop", name: "db")
     private static let failure =
-        StepReport(name: "kernel", outcome: .failed, attempts: 3, output: "\u{1B}[1m\"é\"", failure: "exit 1")
-    private static let steps = [PlaybookStepNamesForNodes(nodes: ["w-1"], steps: ["kernel"])]
+        PlaybookStepResult(name: "kernel", outcome: .failed, attempts: 3, output: "\u{1B}[1m\"é\"", failure: "exit 1")
+    private static let steps = [NodeGroupSteps(nodes: ["w-1"], steps: ["kernel"])]
     private static let budget = BudgetID(namespace: "shop", name: "all")
 
     private static var unattendedSession: RunSession {
         var session = RunSession(user: "evenkeel@pod", process: 1, release: "0.1.0", plan: "abc", steps: [])
-        session.conditions = RunStartConditions(windows: ["sat 01:00-05:00 UTC"], maintenance: "os-patch", order: 3)
+        session.conditions = RunStartSettings(windows: ["sat 01:00-05:00 UTC"], maintenance: "os-patch", order: 3)
         return session
     }
 
@@ -33,17 +33,17 @@ enum JournalExamples {
         .drained(node: "w-1"),
         .rebooting(node: "w-1", step: 2, bootID: "b"),
         .stepFinished(node: "w-1", step: 0, report: failure),
-        .stepFinished(node: "w-1", step: 1, report: StepReport(name: "reboot", outcome: .alreadyDone)),
+        .stepFinished(node: "w-1", step: 1, report: PlaybookStepResult(name: "reboot", outcome: .alreadyDone)),
         .verified(node: "w-1"),
         .uncordoned(node: "w-1"),
         .waveFinished(wave: 1),
         .nodeFailed(node: "w-2", phase: .draining, reason: "30 min are over"),
-        .stopRequested(by: .person, who: "ops@bastion"),
+        .stopRequested(by: .person, user: "ops@bastion"),
         .interrupted,
         .halted(reason: "w-2: 30 min are over", code: nil),
         .resumed,
         .finished,
-        .takenUp(
+        .sessionStarted(
             by: RunSession(
                 user: "ops@bastion",
                 process: 7,
@@ -53,19 +53,19 @@ enum JournalExamples {
                 inputs: ["A": "b"]
             )
         ),
-        .takenUp(by: unattendedSession),
-        .held(reason: "not yet"),
-        .hurried,
+        .sessionStarted(by: unattendedSession),
+        .nodeStartsPaused(reason: "not yet"),
+        .quickStopRequested,
         .aborting(by: "ops@bastion"),
         .undoing(node: "w-1", step: 0),
-        .undone(node: "w-1", step: 0, report: StepReport(name: "kernel", outcome: .done)),
-        .left(node: "w-1", reason: "no undo"),
+        .undone(node: "w-1", step: 0, report: PlaybookStepResult(name: "kernel", outcome: .done)),
+        .leftCordoned(node: "w-1", reason: "no undo"),
         .aborted,
         .drifted(reason: "w-1 is gone"),
         .skipped(node: "w-1", reason: "is gone", code: nil),
-        .gateOpened(gate: "errors", place: .wave(2)),
-        .gateClosed(gate: "errors", place: .campaign, reason: "2, not below 1"),
-        .foundOpen(node: "w-1"),
+        .gatePassed(gate: "errors", point: .wave(2)),
+        .gateFailed(gate: "errors", point: .start, reason: "2, not below 1"),
+        .foundUncordoned(node: "w-1"),
         .podStarted(node: "w-1", pod: pod),
         .probeUnavailable(node: "w-1", reason: "no right"),
         .nodeNotReady(node: "w-1", message: "no status", inMaintenance: false),
@@ -75,19 +75,19 @@ enum JournalExamples {
     ]
 
     static let effects: [RunEffect] = [
-        .prove(wave: 1),
+        .validateWave(wave: 1),
         .cordon(node: "w-1"),
         .evict(node: "w-1", pod: pod, uid: "u"),
-        .perform(node: "w-1", step: 0, rebootedFrom: nil),
-        .perform(node: "w-1", step: 0, rebootedFrom: "b"),
+        .runStep(node: "w-1", step: 0, rebootedFrom: nil),
+        .runStep(node: "w-1", step: 0, rebootedFrom: "b"),
         .uncordon(node: "w-1"),
-        .undo(node: "w-1", step: 0),
-        .checkGate(gate: "errors", place: .node("w-1")),
+        .undoStep(node: "w-1", step: 0),
+        .checkGate(gate: "errors", point: .node("w-1")),
         .record(.cordoned(node: "w-1")),
         .wake(at: at(9)),
         .conclude(.finished),
         .conclude(.halted(reason: "w-2 failed")),
-        .probe(node: "w-1"),
+        .runProbePod(node: "w-1"),
     ]
 
     static let samples: [RunHealthSample] = [

@@ -26,14 +26,14 @@ struct JournalFormatTests {
     private static let (pod, web) = (JournalExamples.pod, JournalExamples.web)
     private static let health = WorkloadHealth(workload: web, healthy: 3, waiting: 1)
 
-    private static var report: StepReport {
-        var report = StepReport(name: "kernel", outcome: .failed, attempts: 3, output: "out", failure: "exit 1")
+    private static var report: PlaybookStepResult {
+        var report = PlaybookStepResult(name: "kernel", outcome: .failed, attempts: 3, output: "out", failure: "exit 1")
         (report.isUndone, report.bootID, report.machineID) = (true, "b", "m")
         return report
     }
 
     private static var session: RunSession {
-        let steps = [PlaybookStepNamesForNodes(nodes: ["w-1"], steps: ["kernel"])]
+        let steps = [NodeGroupSteps(nodes: ["w-1"], steps: ["kernel"])]
         var session = RunSession(
             user: "ops",
             process: 7,
@@ -43,7 +43,7 @@ struct JournalFormatTests {
             inputs: ["A": "b"],
             files: ["f": "def"]
         )
-        session.conditions = RunStartConditions(
+        session.conditions = RunStartSettings(
             windows: ["daily"],
             followsSettings: true,
             maintenance: "os-patch",
@@ -55,11 +55,11 @@ struct JournalFormatTests {
     private static let events: [RunEvent] = [
         .waveAdmitted(wave: 2, healthy: [health]),
         .replanned(reason: "why", waves: [PlannedWave(rounds: 2, nodes: ["w-1"], version: "v1.36.2", isCanary: true)]),
-        .joined(node: "w-1", healthy: [health]),
+        .startedEarly(node: "w-1", healthy: [health]),
         .prepared(node: "w-1", steps: [report]),
-        .measured(
+        .readinessRecorded(
             node: "w-1",
-            fitness: NodeReadiness(agents: [web], staticPods: [pod], devices: ["gpu": 2], drivers: ["csi"])
+            readiness: NodeReadiness(agents: [web], staticPods: [pod], devices: ["gpu": 2], drivers: ["csi"])
         ),
         .cordoned(node: "w-1"),
         .evictionAdmitted(node: "w-1", pod: pod, uid: "u"),
@@ -75,36 +75,36 @@ struct JournalFormatTests {
         .stepRetried(node: "w-1", step: "kernel", failedAttempt: 1, attempts: 3, reason: "why"),
         .verified(node: "w-1"),
         .uncordoned(node: "w-1"),
-        .foundOpen(node: "w-1"),
+        .foundUncordoned(node: "w-1"),
         .recovered(node: "w-1"),
         .retired(node: "w-1"),
-        .inherited(node: "w-1", heir: "w-9", gained: ["a=b"]),
+        .metadataCopied(node: "w-1", replacementNode: "w-9", added: ["a=b"]),
         .deleted(node: "w-1"),
-        .declaredOff(node: "w-1", proof: "fenced"),
-        .memberRemoved(node: "w-1", member: "8e9e"),
+        .declaredPoweredOff(node: "w-1", evidence: "fenced"),
+        .etcdMemberRemoved(node: "w-1", member: "8e9e"),
         .evacuated(node: "w-1"),
         .waveFinished(wave: 2),
         .steering(nodes: ["w-1"]),
-        .steered(nodes: ["w-1"], trouble: "denied"),
+        .steered(nodes: ["w-1"], failure: "denied"),
         .nodeFailed(node: "w-1", phase: .inMaintenance, reason: "why"),
         .nodeNotReady(node: "w-1", message: "no status", inMaintenance: true),
         .nodeReadyAgain(node: "w-1"),
-        .skipWanted(node: "w-1", by: "ops"),
+        .skipRequested(node: "w-1", by: "ops"),
         .interrupted,
-        .stopRequested(by: .person, who: "ops"),
+        .stopRequested(by: .person, user: "ops"),
         .halted(reason: "why", code: .lastWave),
         .resumed,
         .finished,
-        .takenUp(by: session),
-        .held(reason: "why"),
-        .hurried,
+        .sessionStarted(by: session),
+        .nodeStartsPaused(reason: "why"),
+        .quickStopRequested,
         .aborting(by: "ops"),
         .undoing(node: "w-1", step: 1),
         .undone(node: "w-1", step: 1, report: report),
-        .left(node: "w-1", reason: "why"),
+        .leftCordoned(node: "w-1", reason: "why"),
         .aborted,
-        .gateOpened(gate: "errors", place: .end),
-        .gateClosed(gate: "errors", place: .wave(2), reason: "why"),
+        .gatePassed(gate: "errors", point: .end),
+        .gateFailed(gate: "errors", point: .wave(2), reason: "why"),
         .drifted(reason: "why"),
         .skipped(node: "w-1", reason: "why", code: .atVersion),
         .relocating(
@@ -129,12 +129,12 @@ struct JournalFormatTests {
         case .replanned:
             #"{"replanned":{"reason":"why","waves":[{"isCanary":true,"nodes":["w-1"],"rounds":2,"#
                 + #""version":"v1.36.2"}]}}"#
-        case .joined:
+        case .startedEarly:
             #"{"joined":{"healthy":[{"healthy":3,"waiting":1,"workload":"Deployment shop/web"}],"node":"w-1"}}"#
         case .prepared:
             #"{"prepared":{"node":"w-1","steps":[{"attempts":3,"bootID":"b","failure":"exit 1","#
                 + #""isUndone":true,"machineID":"m","name":"kernel","outcome":"failed","output":"out"}]}}"#
-        case .measured:
+        case .readinessRecorded:
             #"{"measured":{"fitness":{"agents":["Deployment shop/web"],"devices":{"gpu":2},"drivers":["csi"],"#
                 + #""staticPods":["shop/web-0"]},"node":"w-1"}}"#
         case .cordoned: #"{"cordoned":{"node":"w-1"}}"#
@@ -155,13 +155,13 @@ struct JournalFormatTests {
             #"{"stepRetried":{"attempts":3,"failedAttempt":1,"node":"w-1","reason":"why","step":"kernel"}}"#
         case .verified: #"{"verified":{"node":"w-1"}}"#
         case .uncordoned: #"{"uncordoned":{"node":"w-1"}}"#
-        case .foundOpen: #"{"foundOpen":{"node":"w-1"}}"#
+        case .foundUncordoned: #"{"foundOpen":{"node":"w-1"}}"#
         case .recovered: #"{"recovered":{"node":"w-1"}}"#
         case .retired: #"{"retired":{"node":"w-1"}}"#
-        case .inherited: #"{"inherited":{"gained":["a=b"],"heir":"w-9","node":"w-1"}}"#
+        case .metadataCopied: #"{"inherited":{"gained":["a=b"],"heir":"w-9","node":"w-1"}}"#
         case .deleted: #"{"deleted":{"node":"w-1"}}"#
-        case .declaredOff: #"{"declaredOff":{"node":"w-1","proof":"fenced"}}"#
-        case .memberRemoved: #"{"memberRemoved":{"member":"8e9e","node":"w-1"}}"#
+        case .declaredPoweredOff: #"{"declaredOff":{"node":"w-1","proof":"fenced"}}"#
+        case .etcdMemberRemoved: #"{"memberRemoved":{"member":"8e9e","node":"w-1"}}"#
         case .evacuated: #"{"evacuated":{"node":"w-1"}}"#
         case .waveFinished: #"{"waveFinished":{"wave":2}}"#
         case .steering: #"{"steering":{"nodes":["w-1"]}}"#
@@ -169,28 +169,28 @@ struct JournalFormatTests {
         case .nodeFailed: #"{"nodeFailed":{"node":"w-1","phase":"servicing","reason":"why"}}"#
         case .nodeNotReady: #"{"nodeNotReady":{"inMaintenance":true,"message":"no status","node":"w-1"}}"#
         case .nodeReadyAgain: #"{"nodeReadyAgain":{"node":"w-1"}}"#
-        case .skipWanted: #"{"skipWanted":{"by":"ops","node":"w-1"}}"#
+        case .skipRequested: #"{"skipWanted":{"by":"ops","node":"w-1"}}"#
         case .interrupted: #"{"interrupted":{}}"#
         case .stopRequested: #"{"stopRequested":{"by":"person","who":"ops"}}"#
         case .halted: #"{"halted":{"code":"lastWave","reason":"why"}}"#
         case .resumed: #"{"resumed":{}}"#
         case .finished: #"{"finished":{}}"#
-        case .takenUp:
+        case .sessionStarted:
             #"{"takenUp":{"by":{"files":{"f":"def"},"inputs":{"A":"b"},"plan":"abc","process":7,"#
                 + #""release":"0.1.0","steps":[{"nodes":["w-1"],"steps":["kernel"]}],"#
                 + #""terms":{"followsSettings":true,"maintenance":"os-patch","order":3,"windows":["daily"]},"#
                 + #""who":"ops"}}}"#
-        case .held: #"{"held":{"reason":"why"}}"#
-        case .hurried: #"{"hurried":{}}"#
+        case .nodeStartsPaused: #"{"held":{"reason":"why"}}"#
+        case .quickStopRequested: #"{"hurried":{}}"#
         case .aborting: #"{"aborting":{"by":"ops"}}"#
         case .undoing: #"{"undoing":{"node":"w-1","step":1}}"#
         case .undone:
             #"{"undone":{"node":"w-1","report":{"attempts":3,"bootID":"b","failure":"exit 1","isUndone":true,"#
                 + #""machineID":"m","name":"kernel","outcome":"failed","output":"out"},"step":1}}"#
-        case .left: #"{"left":{"node":"w-1","reason":"why"}}"#
+        case .leftCordoned: #"{"left":{"node":"w-1","reason":"why"}}"#
         case .aborted: #"{"aborted":{}}"#
-        case .gateOpened: #"{"gateOpened":{"gate":"errors","place":{"end":{}}}}"#
-        case .gateClosed: #"{"gateClosed":{"gate":"errors","place":{"wave":{"_0":2}},"reason":"why"}}"#
+        case .gatePassed: #"{"gateOpened":{"gate":"errors","place":{"end":{}}}}"#
+        case .gateFailed: #"{"gateClosed":{"gate":"errors","place":{"wave":{"_0":2}},"reason":"why"}}"#
         case .drifted: #"{"drifted":{"reason":"why"}}"#
         case .skipped: #"{"skipped":{"code":"atVersion","node":"w-1","reason":"why"}}"#
         case .relocating:
@@ -203,21 +203,21 @@ struct JournalFormatTests {
     }
 
     private static let effects: [RunEffect] = [
-        .prove(wave: 2),
-        .proveEarlyStart(nodes: ["w-1"], wave: 2),
-        .checkGate(gate: "errors", place: .node("w-1")),
+        .validateWave(wave: 2),
+        .validateEarlyStart(nodes: ["w-1"], wave: 2),
+        .checkGate(gate: "errors", point: .node("w-1")),
         .prepare(node: "w-1"),
         .cordon(node: "w-1"),
         .evict(node: "w-1", pod: pod, uid: "u"),
         .delete(node: "w-1", pod: pod, uid: "u", waiver: "w"),
-        .perform(node: "w-1", step: 1, rebootedFrom: "b"),
-        .undo(node: "w-1", step: 1),
-        .probe(node: "w-1"),
+        .runStep(node: "w-1", step: 1, rebootedFrom: "b"),
+        .undoStep(node: "w-1", step: 1),
+        .runProbePod(node: "w-1"),
         .uncordon(node: "w-1"),
-        .inherit(node: "w-1", heir: "w-9"),
+        .copyNodeMetadata(node: "w-1", replacementNode: "w-9"),
         .evacuate(node: "w-1"),
         .deleteNode(node: "w-1"),
-        .steer(nodes: ["w-1"], mark: ["w-2"], unmark: ["w-3"]),
+        .steer(nodes: ["w-1"], taint: ["w-2"], untaint: ["w-3"]),
         .rebalance(mayMove: true),
         .record(.resumed),
         .wake(at: Instant(milliseconds: 5000)),
@@ -226,18 +226,18 @@ struct JournalFormatTests {
 
     private static func json(of effect: RunEffect) -> String {
         switch effect {
-        case .prove: #"{"prove":{"wave":2}}"#
-        case .proveEarlyStart: #"{"invite":{"nodes":["w-1"],"wave":2}}"#
+        case .validateWave: #"{"prove":{"wave":2}}"#
+        case .validateEarlyStart: #"{"invite":{"nodes":["w-1"],"wave":2}}"#
         case .checkGate: #"{"knock":{"gate":"errors","place":{"node":{"_0":"w-1"}}}}"#
         case .prepare: #"{"prepare":{"node":"w-1"}}"#
         case .cordon: #"{"cordon":{"node":"w-1"}}"#
         case .evict: #"{"evict":{"node":"w-1","pod":"shop/web-0","uid":"u"}}"#
         case .delete: #"{"delete":{"node":"w-1","pod":"shop/web-0","uid":"u","waiver":"w"}}"#
-        case .perform: #"{"perform":{"node":"w-1","rebootedFrom":"b","step":1}}"#
-        case .undo: #"{"undo":{"node":"w-1","step":1}}"#
-        case .probe: #"{"probe":{"node":"w-1"}}"#
+        case .runStep: #"{"perform":{"node":"w-1","rebootedFrom":"b","step":1}}"#
+        case .undoStep: #"{"undo":{"node":"w-1","step":1}}"#
+        case .runProbePod: #"{"probe":{"node":"w-1"}}"#
         case .uncordon: #"{"uncordon":{"node":"w-1"}}"#
-        case .inherit: #"{"inherit":{"heir":"w-9","node":"w-1"}}"#
+        case .copyNodeMetadata: #"{"inherit":{"heir":"w-9","node":"w-1"}}"#
         case .evacuate: #"{"evacuate":{"node":"w-1"}}"#
         case .deleteNode: #"{"deleteNode":{"node":"w-1"}}"#
         case .steer: #"{"steer":{"mark":["w-2"],"nodes":["w-1"],"unmark":["w-3"]}}"#

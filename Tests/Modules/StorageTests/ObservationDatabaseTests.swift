@@ -8,18 +8,18 @@ struct ObservationDatabaseTests {
     private static let web = JournalExamples.web
     private static let window = between(0, 1000)
 
-    private static func seen(_ second: Int64, _ healthy: Int) -> WatchedHealthSample {
-        WatchedHealthSample(at: at(second), subject: .workload(web), healthy: healthy, wanted: 3)
+    private static func seen(_ second: Int64, _ healthy: Int) -> HealthObservation {
+        HealthObservation(at: at(second), subject: .workload(web), healthy: healthy, wanted: 3)
     }
 
     private static let budget = BudgetID(namespace: "shop", name: "web")
 
-    private func filled() async throws -> ObservationDatabase {
-        func node(_ second: Int64, ready: Int) -> WatchedHealthSample {
-            WatchedHealthSample(at: at(second), subject: .node("n-1"), healthy: ready, wanted: 1, zone: "a")
+    private func filled() async throws -> HealthDatabase {
+        func node(_ second: Int64, ready: Int) -> HealthObservation {
+            HealthObservation(at: at(second), subject: .node("n-1"), healthy: ready, wanted: 1, zone: "a")
         }
         let (file, selected) = (try site.observations(), [JournalExamples.database, Self.web])
-        let budget = WatchedHealthSample(
+        let budget = HealthObservation(
             at: at(0),
             subject: .budget(Self.budget),
             healthy: 3,
@@ -82,7 +82,7 @@ struct ObservationDatabaseTests {
     @Test func `a node that was deleted before the period counts as down until it returns`() async throws {
         let file = try site.observations()
         let seen = [(0, 1), (100, 0), (400, 1)].map { second, there in
-            WatchedHealthSample(at: at(second), subject: .node("n-1"), healthy: there, wanted: there)
+            HealthObservation(at: at(second), subject: .node("n-1"), healthy: there, wanted: there)
         }
         let span = try await file.beginSpan(seen, at: at(0))
         try await file.extendSpan(span, with: [], until: at(1000))
@@ -107,10 +107,10 @@ struct ObservationDatabaseTests {
     }
 
     @Test func `a missing file gives nil, and a run journal is rejected as the wrong kind of file`() throws {
-        #expect(try ObservationDatabase.openForReading(path: site.observationsFile) == nil)
+        #expect(try HealthDatabase.openForReading(path: site.observationsFile) == nil)
         try site.open().close()
         #expect(throws: HistoryError.foreignFile(file: site.file)) {
-            try ObservationDatabase.openForReading(path: site.file)
+            try HealthDatabase.openForReading(path: site.file)
         }
     }
 
@@ -144,13 +144,13 @@ struct ObservationDatabaseTests {
     }
 
     /// Imports these histories on a new machine, and returns the periods in which the workload was down.
-    private func down(after histories: [String]...) async throws -> [Interval]? {
+    private func down(after histories: [String]...) async throws -> [TimeRange]? {
         let site = TemporaryStateFolder()
         for lines in histories { try await site.importHistory(lines) }
         return try await site.observations().record(in: Self.window).workloads[Self.web]?.down(in: Self.window)
     }
 
-    private static let pairs: [([String], [String], [Interval])] = [
+    private static let pairs: [([String], [String], [TimeRange])] = [
         // The first machine saw the outage while the second was off. The second later found the workload healthy.
         (lines([(0, 100)], [(0, 3), (90, 0)]), lines([(0, 80), (120, 900)], [(0, 3)]), [between(90, 100)]),
         // One machine finds the workload down again, after the other saw it healthy in between.
@@ -173,7 +173,7 @@ struct ObservationDatabaseTests {
     func `two histories merge to the same result in any order`(
         one: [String],
         other: [String],
-        both: [Interval]
+        both: [TimeRange]
     ) async throws {
         #expect(try await down(after: one, other) == both)
         #expect(try await down(after: other, one) == both)
@@ -199,4 +199,4 @@ struct ObservationDatabaseTests {
     }
 }
 
-func between(_ start: Int64, _ end: Int64) -> Interval { Interval(from: at(start), to: at(end)) }
+func between(_ start: Int64, _ end: Int64) -> TimeRange { TimeRange(from: at(start), to: at(end)) }

@@ -7,8 +7,8 @@ struct ProbeStorageTests {
     private static let id = ProbeID(workload: "shop/web", name: "port", source: "tcp", interval: .milliseconds(500))
     private static let window = between(0, 1000)
 
-    private func span(_ start: Int64, _ end: Int64, _ isUp: Bool, lead: Int64 = 0) -> ProbeUpOrDownPeriod {
-        ProbeUpOrDownPeriod(start: at(start), end: at(end), isUp: isUp, sinceLastSuccess: .seconds(lead))
+    private func span(_ start: Int64, _ end: Int64, _ isUp: Bool, lead: Int64 = 0) -> ProbeStatusPeriod {
+        ProbeStatusPeriod(start: at(start), end: at(end), isUp: isUp, sinceLastSuccess: .seconds(lead))
     }
 
     private func resultCounts(_ start: Int64, good: Int, failed: Int = 0) -> ProbeResultCounts {
@@ -18,17 +18,27 @@ struct ProbeStorageTests {
         return looks
     }
 
-    private func filled() async throws -> ObservationDatabase {
+    private func filled() async throws -> HealthDatabase {
         let file = try site.observations()
         let first = try await file.beginProbe(Self.id, at: at(0))
-        try await file.extendProbe(first, with: [span(0, 10, true)], looks: resultCounts(0, good: 20), until: at(10))
+        try await file.extendProbe(
+            first,
+            with: [span(0, 10, true)],
+            resultCounts: resultCounts(0, good: 20),
+            until: at(10)
+        )
         let spans = [span(0, 12, true), span(12, 15, false, lead: 1)]
-        try await file.extendProbe(first, with: spans, looks: resultCounts(0, good: 24, failed: 6), until: at(15))
+        try await file.extendProbe(
+            first,
+            with: spans,
+            resultCounts: resultCounts(0, good: 24, failed: 6),
+            until: at(15)
+        )
         let second = try await file.beginProbe(Self.id, at: at(300))
         try await file.extendProbe(
             second,
             with: [span(300, 400, true)],
-            looks: resultCounts(300, good: 200),
+            resultCounts: resultCounts(300, good: 200),
             until: at(400)
         )
         try await file.note(labels: [
@@ -66,7 +76,7 @@ struct ProbeStorageTests {
         let file = try site.observations()
         let probe = try await file.beginProbe(Self.id, at: at(0))
         let spans = [span(0, 12, true), span(12, 30, false), span(30, 40, true)]
-        try await file.extendProbe(probe, with: spans, looks: resultCounts(0, good: 1), until: at(40))
+        try await file.extendProbe(probe, with: spans, resultCounts: resultCounts(0, good: 1), until: at(40))
         let early = between(0, 20)
         let outage = try #require(try await file.probes(in: early).first?.timeline.outages(in: early).first)
         #expect(outage.down == .seconds(8) && outage.isOver)
@@ -95,7 +105,7 @@ struct ProbeStorageTests {
         try old.close()
         let drops = "DROP TABLE probe_spans; DROP TABLE probe_looks; DROP TABLE probes; DROP TABLE labels;"
         try site.execute(drops + "DELETE FROM grdb_migrations WHERE identifier LIKE '2 %'", in: site.observationsFile)
-        let file = try #require(try ObservationDatabase.openForReading(path: site.observationsFile))
+        let file = try #require(try HealthDatabase.openForReading(path: site.observationsFile))
         #expect(try await file.probes(in: Self.window).isEmpty)
         #expect(try await file.labels().isEmpty)
         try file.close()

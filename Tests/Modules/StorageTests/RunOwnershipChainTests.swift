@@ -105,7 +105,7 @@ struct RunOwnershipChainTests {
 }
 
 private func entry(_ number: Int) -> RecordedEvent {
-    RecordedEvent(at: at(Int64(number)), event: .held(reason: "\(number)"))
+    RecordedEvent(at: at(Int64(number)), event: .nodeStartsPaused(reason: "\(number)"))
 }
 
 /// Helpers in which a number identifies each entry.
@@ -131,6 +131,6 @@ extension TemporaryStateFolder {
     }
 
     fileprivate func story() async throws -> [Int] {
-        try await read().events().compactMap { if case .held(let reason) = $0 { Int(reason) } else { nil } }
+        try await read().events().compactMap { if case .nodeStartsPaused(let reason) = $0 { Int(reason) } else { nil } }
     }
 }

@@ -17,7 +17,7 @@ final class TemporaryStateFolder: Sendable {
 
     func open() throws -> SQLiteJournal { try .open(path: file) }
     func read() throws -> SQLiteJournal { try .openForReading(path: file) }
-    func observations() throws -> ObservationDatabase { try .open(path: observationsFile) }
+    func observations() throws -> HealthDatabase { try .open(path: observationsFile) }
 
     /// Returns the journal after starting the example run and recording these events.
     func begun(_ events: [RunEvent] = []) async throws -> SQLiteJournal {
@@ -48,8 +48,7 @@ final class TemporaryStateFolder: Sendable {
     }
 }
 
-func export(_ journal: SQLiteJournal?, _ seen: ObservationDatabase?) async throws -> ([String], HistoryTransfer.Counts)
-{
+func export(_ journal: SQLiteJournal?, _ seen: HealthDatabase?) async throws -> ([String], HistoryTransfer.Counts) {
     let lines = Mutex<[String]>([])
     let counts = try await HistoryTransfer.export(journal: journal, observations: seen) { line in
         lines.withLock { $0.append(line) }

@@ -56,9 +56,9 @@ extension BackendContract.ClientPair {
     fileprivate func cordon() async throws {
         #expect(try await one.cordon(node: node, owner: "run-1") == .cordoned)
         #expect(try await other.cordon(node: node, owner: "run-1") == .alreadyOurs)
-        #expect(try await other.cordon(node: node, owner: "run-2") == .foreign(owner: "run-1"))
+        #expect(try await other.cordon(node: node, owner: "run-2") == .cordonedByOther(owner: "run-1"))
         for otherOwner in ["run-2", nil] {
-            #expect(try await other.uncordon(node: node, cordonedBy: otherOwner) == .foreign(owner: "run-1"))
+            #expect(try await other.uncordon(node: node, cordonedBy: otherOwner) == .cordonedByOther(owner: "run-1"))
         }
         let closed = try await other.readNode(node)
         #expect(closed?.unschedulable == true && closed?.cordonOwner == "run-1")

@@ -3,7 +3,7 @@ package import Support
 
 /// Acquires, renews, checks and breaks the Lease for one client. The Lease keeps a second run out of the cluster.
 package final class LeaseManager: Sendable {
-    package let fence: LeaseFence
+    package let fence: LeaseWriteGuard
     private let time: any WallClock
     private let expiryTracker = LeaseExpiryTracker()
     private let renewal = LeaseRenewal()
@@ -11,14 +11,14 @@ package final class LeaseManager: Sendable {
     /// - Parameter freshness: how long the client may write after it has confirmed that it holds the Lease. If nil, the
     ///   Lease is read before each write.
     package init(time: any WallClock, freshness: Duration? = nil) {
-        (self.time, fence) = (time, LeaseFence(freshness: freshness))
+        (self.time, fence) = (time, LeaseWriteGuard(freshness: freshness))
     }
 
     fileprivate func acquire(
         for holder: String,
         _ duration: Duration,
         in store: some LeaseStore
-    ) async throws -> LeaseOutcome {
+    ) async throws -> LeaseAcquisitionResult {
         if let newHolder = fence.newHolder(after: holder) { return .heldBy(newHolder, renewed: nil) }
         while true {
             if let outcome = try await store.retrying({ try await tryAcquire(for: holder, duration, in: store) }) {
@@ -33,12 +33,12 @@ package final class LeaseManager: Sendable {
         for holder: String,
         _ duration: Duration,
         in store: some LeaseStore
-    ) async throws -> LeaseOutcome? {
+    ) async throws -> LeaseAcquisitionResult? {
         let sent = time.now
         let (current, stored) = try await store.read()
         let now = store.sharedTime ?? time.now
         let (wasOurs, refusal) = (
-            fence.holder == holder, LeaseOutcome.heldBy(current?.holder ?? "", renewed: current?.renewed)
+            fence.holder == holder, LeaseAcquisitionResult.heldBy(current?.holder ?? "", renewed: current?.renewed)
         )
         if wasOurs, current?.holder != holder {
             // This run has lost the Lease. Do not acquire the Lease again even if it is free now: another run may have
@@ -107,9 +107,11 @@ package final class LeaseManager: Sendable {
 /// Renews an expired Lease only once, however many writes wait for it. Concurrent renewals would conflict with each
 /// other.
 private actor LeaseRenewal {
-    private var running: Task<LeaseOutcome, any Error>?
+    private var running: Task<LeaseAcquisitionResult, any Error>?
 
-    func once(_ renew: @escaping @Sendable () async throws -> LeaseOutcome) async throws -> LeaseOutcome {
+    func once(
+        _ renew: @escaping @Sendable () async throws -> LeaseAcquisitionResult
+    ) async throws -> LeaseAcquisitionResult {
         if let running { return try await running.value }
         let task = Task { try await renew() }
         running = task
@@ -120,13 +122,13 @@ private actor LeaseRenewal {
 
 /// A cluster backend that only has to read and write its Lease. `LeaseManager` provides the logic for acquiring,
 /// renewing and checking the Lease.
-package protocol LeasingBackend: ClusterBackend {
+package protocol LeaseCapableBackend: ClusterBackend {
     var lease: LeaseManager { get }
     var leaseStore: any LeaseStore { get }
 }
 
-extension LeasingBackend {
-    package func acquireLease(holder: String, duration: Duration) async throws -> LeaseOutcome {
+extension LeaseCapableBackend {
+    package func acquireLease(holder: String, duration: Duration) async throws -> LeaseAcquisitionResult {
         try await lease.acquire(for: holder, duration, in: leaseStore)
     }
 

@@ -90,7 +90,7 @@ extension ComposeCluster: ClusterBackend {
                 .joined(separator: ","),
         ]
         let note = HostMaintenanceMarkers(labels: try await link.createMarker(HostMaintenanceMarkers.name, labels))
-        guard note.owner == owner else { return .foreign(owner: note.owner) }
+        guard note.owner == owner else { return .cordonedByOther(owner: note.owner) }
         try await link.write(.DELETE, "/volumes/\(HostMaintenanceMarkers.returnName)", allowing: [404])
         _ = timedOutHosts.withLock { $0.remove(link.name) }
         restartedContainers.withLock { $0.subtract(state.containers.map(\.id)) }
@@ -174,7 +174,7 @@ extension ComposeCluster: ClusterBackend {
         guard let note = try await reachableState(of: link).maintenance else { return .nothingToDo }
         // Only the run or user that cordoned the host may uncordon it. But once the uncordon has begun, any run or user
         // may complete it.
-        if !note.isReturning, note.owner != owner { return .foreign(owner: note.owner) }
+        if !note.isReturning, note.owner != owner { return .cordonedByOther(owner: note.owner) }
         try await requireLease(on: link)
         _ = try await link.createMarker(HostMaintenanceMarkers.returnName, [:])
         try await restoreContainers(await refresh(link), by: link)

@@ -2,8 +2,8 @@ package import BackendAPI
 import ClusterModel
 
 /// Builds the health report of Compose hosts.
-extension ComposeCluster: HealthSource {
-    package var health: (any HealthSource)? { self }
+extension ComposeCluster: ClusterHealthSource {
+    package var health: (any ClusterHealthSource)? { self }
 
     package func healthReport() async throws -> HealthReport {
         let cluster = try await snapshot()

@@ -13,7 +13,7 @@ extension ComposeCluster {
     private static let holderLabel = "evenkeel.holder"
     private static let sinceLabel = "evenkeel.since"
 
-    package func acquireLease(holder: String, duration: Duration) async throws -> LeaseOutcome {
+    package func acquireLease(holder: String, duration: Duration) async throws -> LeaseAcquisitionResult {
         if fence.holder == holder { await detectLeaseLoss(of: holder) }
         if let newHolder = fence.newHolder(after: holder) { return .heldBy(newHolder, renewed: nil) }
         var taken: [ComposeHostClient] = []

@@ -12,7 +12,7 @@ package final class ComposeCluster: Sendable {
     let balancer: (any LoadBalancer)?
     private let addresses: [String: String]
     private let states: Mutex<[String: ComposeHostState]>
-    let fence = LeaseFence()
+    let fence = LeaseWriteGuard()
     /// The uncordoned hosts that did not come back into service in time. This process does not wait for them again.
     let timedOutHosts = Mutex<Set<String>>([])
     /// The containers that this process has restarted since their host was last cordoned.
@@ -22,7 +22,7 @@ package final class ComposeCluster: Sendable {
     ///   - routes: one connection route to each host's Docker engine, named after the host.
     ///   - addresses: the known addresses, by host name.
     package static func connect(
-        by routes: [any DockerRoute],
+        by routes: [any DockerConnectionRoute],
         addresses: [String: String],
         balancer: (any LoadBalancer)?,
         time: some WallClock
@@ -44,7 +44,7 @@ package final class ComposeCluster: Sendable {
     }
 
     private init(
-        _ routes: [any DockerRoute],
+        _ routes: [any DockerConnectionRoute],
         _ addresses: [String: String],
         _ balancer: (any LoadBalancer)?,
         _ time: some WallClock

@@ -6,7 +6,7 @@ import Support
 /// The client for one Compose host's Docker engine. Reconnects when the connection is lost.
 actor ComposeHostClient {
     nonisolated let name: String
-    private let route: any DockerRoute
+    private let route: any DockerConnectionRoute
     /// The Docker client for quick reads. A second client has a long timeout, for calls that wait until a container has
     /// stopped.
     private var quickClient: Task<DockerClient, any Error>?
@@ -17,7 +17,7 @@ actor ComposeHostClient {
     /// The timeout for stopping a container. Longer than any sensible `stop_grace_period`.
     private static let stopTimeout: Duration = .seconds(300)
 
-    init(_ route: any DockerRoute) {
+    init(_ route: any DockerConnectionRoute) {
         self.route = route
         name = route.name
     }

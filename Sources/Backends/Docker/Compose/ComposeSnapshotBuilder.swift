@@ -68,7 +68,7 @@ struct ComposeSnapshotBuilder {
             unschedulable: isOut,
             cordonOwner: isOut ? host.maintenance?.owner : nil,
             ready: host.isReachable,
-            allocatable: Resources(
+            allocatable: ResourceAmounts(
                 cpu: host.info["NCPU"].intValue * 1000,
                 memory: host.info["MemTotal"].intValue,
                 pods: maxContainers

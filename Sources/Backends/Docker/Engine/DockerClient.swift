@@ -14,7 +14,10 @@ package struct DockerClient: Sendable {
     private static let requestTimeout: Duration = .seconds(600)
 
     /// - Parameter timeout: the time within which a healthy engine starts to respond.
-    package static func open(_ route: any DockerRoute, timeout: Duration = .seconds(4)) async throws -> DockerClient {
+    package static func open(
+        _ route: any DockerConnectionRoute,
+        timeout: Duration = .seconds(4)
+    ) async throws -> DockerClient {
         let connection = try await route.open()
         // Limit concurrency: each request uses a channel of the SSH connection, and sshd allows ten channels by
         // default.

@@ -2,8 +2,8 @@ package import BackendAPI
 import ClusterModel
 
 /// Builds the health report of a swarm.
-extension SwarmCluster: HealthSource {
-    package var health: (any HealthSource)? { self }
+extension SwarmCluster: ClusterHealthSource {
+    package var health: (any ClusterHealthSource)? { self }
 
     package func healthReport() async throws -> HealthReport {
         let state = try await state()

@@ -22,7 +22,7 @@ extension SwarmCluster {
         let exists = try await changeHost(host.id) { host in
             if host.availability != .active, !host.isAboutToReopen {
                 let present = host.labels[SwarmNode.ownerLabel]
-                outcome = present == owner ? .alreadyOurs : .foreign(owner: present)
+                outcome = present == owner ? .alreadyOurs : .cordonedByOther(owner: present)
                 return nil
             }
             outcome = .cordoned
@@ -57,7 +57,7 @@ extension SwarmCluster {
         guard let host = try await host(named: node) else { return .nothingToDo }
         if host.availability != .active, !host.isAboutToReopen, host.labels[SwarmNode.ownerLabel] != owner {
             try await recall(host)
-            return .foreign(owner: host.labels[SwarmNode.ownerLabel])
+            return .cordonedByOther(owner: host.labels[SwarmNode.ownerLabel])
         }
         try await revertServices(TemporaryServiceChange.excludeLabel, host.id)
         let hasUnscheduledTask = try await state().hasUnscheduledTask
@@ -69,7 +69,7 @@ extension SwarmCluster {
                 return present == nil && !host.isJustReopened ? nil : host.spec(.active, owner: nil)
             }
             if present != owner {
-                outcome = .foreign(owner: present)
+                outcome = .cordonedByOther(owner: present)
                 return nil
             }
             outcome = .uncordoned

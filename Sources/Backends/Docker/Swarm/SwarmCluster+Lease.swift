@@ -3,7 +3,7 @@ import ClusterModel
 import Foundation
 import HTTP
 
-extension SwarmCluster: LeasingBackend {
+extension SwarmCluster: LeaseCapableBackend {
     package var leaseStore: any LeaseStore { SwarmLeaseStore(cluster: self) }
 
     /// The ID of the run that holds the cluster lock (Lease) through this client. This is the holder's name without its

@@ -37,7 +37,7 @@ extension SwarmCluster {
         do {
             if strategy == .stay { return try await stop(service, with: host, for: owner) }
             if strategy == .startFirst, try await isLeavingAnotherHost(service, than: host.id, for: owner) {
-                return .budgetSpent(message: "\(service.name) stays until its new tasks elsewhere run")
+                return .blockedByBudget(message: "\(service.name) stays until its new tasks elsewhere run")
             }
             try await move(service, off: host.id, for: owner, by: strategy)
             return .admitted
@@ -110,7 +110,7 @@ extension SwarmCluster {
     {
         // Keep the service running while a job on the host finishes.
         if let job = try await job(on: host) {
-            return .budgetSpent(
+            return .blockedByBudget(
                 message: "\(service.name) stays until the job \(job.name) has ended on \(host.hostName)"
             )
         }
@@ -124,7 +124,7 @@ extension SwarmCluster {
             if other.labels[TemporaryServiceChange.excludeLabel + host.id] != nil
                 || moveStrategy(of: other, task.id) != .stay
             {
-                return .budgetSpent(message: "\(service.name) stays until \(other.name) has left \(host.hostName)")
+                return .blockedByBudget(message: "\(service.name) stays until \(other.name) has left \(host.hostName)")
             }
             // Refuse the drain if a service must stay on this host, but has an unfinished update that Evenkeel did not
             // start. Evenkeel cannot pin that service now, so it would start on another host with an empty volume.

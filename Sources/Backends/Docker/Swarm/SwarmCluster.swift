@@ -36,7 +36,7 @@ package final class SwarmCluster: Sendable {
     ///   - onFailover: called with the reason when a manager is abandoned for another one.
     /// - Throws: `ControlError`, with a one-line message.
     package static func connect(
-        by routes: [any DockerRoute],
+        by routes: [any DockerConnectionRoute],
         hosts: HostRouteProvider? = nil,
         time: any WallClock,
         onFailover: @escaping @Sendable (String) -> Void = { _ in }
@@ -46,7 +46,7 @@ package final class SwarmCluster: Sendable {
             // Retry only briefly. On the first connection, a wrong manager name is a more likely cause of failure than
             // a leader election.
             _ = try await api.exchange(.GET, "/swarm", timeout: .seconds(5))
-            return SwarmCluster(api, engines: hosts.map(LazyConnectingContainerStopper.init(route:)), time: time)
+            return SwarmCluster(api, engines: hosts.map(LazyContainerStopper.init(route:)), time: time)
         } catch {
             await api.close()
             throw error

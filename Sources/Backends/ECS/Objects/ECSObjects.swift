@@ -157,8 +157,8 @@ struct ECSService: Decodable, Hashable, Sendable {
     /// The minimum number of healthy tasks (rounded up) and the maximum number of tasks (rounded down) during a
     /// replacement.
     var limits: (least: Int, most: Int) {
-        let least = (desiredCount * (deploymentConfiguration?.minimumHealthyPercent ?? 100) + 99) / 100
-        return (least, desiredCount * (deploymentConfiguration?.maximumPercent ?? 200) / 100)
+        let minTasks = (desiredCount * (deploymentConfiguration?.minimumHealthyPercent ?? 100) + 99) / 100
+        return (minTasks, desiredCount * (deploymentConfiguration?.maximumPercent ?? 200) / 100)
     }
 
     /// True if ECS starts a new task before it stops an old one.

@@ -135,7 +135,7 @@ extension Pod {
             phase: isRunning || task.isStopping ? .running : .pending,
             ready: isRunning && (task.healthStatus == "HEALTHY" || !isChecked && task.healthStatus != "UNHEALTHY"),
             terminating: task.isStopping,
-            requests: Resources(
+            requests: ResourceAmounts(
                 // 1,024 CPU units are one core.
                 cpu: ((definition?.cpuUnits ?? 0) * 1000 + 1023) / 1024,
                 memory: (definition?.mebibytes ?? 0) << 20,

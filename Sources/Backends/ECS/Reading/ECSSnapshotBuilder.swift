@@ -76,7 +76,7 @@ struct ECSSnapshotBuilder {
             unschedulable: host.isDraining || host.owner != nil,
             cordonOwner: host.owner,
             ready: host.isReady,
-            allocatable: Resources(
+            allocatable: ResourceAmounts(
                 cpu: host.amount("CPU") * 1000 / 1024,
                 memory: host.amount("MEMORY") << 20,
                 pods: Self.maxTasks,

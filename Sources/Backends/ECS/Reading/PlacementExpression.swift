@@ -115,14 +115,14 @@ struct PlacementExpression {
         }
 
         private mutating func parseOperator() -> String? {
-            let words = [
+            let operatorSymbols = [
                 "equals": "==", "not_equals": "!=", "greater_than": ">", "greater_than_equal": ">=", "less_than": "<",
                 "less_than_equal": "<=", "matches": "=~", "not_matches": "!~",
             ]
             defer { tokens = tokens.dropFirst() }
             return switch tokens.first {
-            case .symbol(let sign)? where words.values.contains(sign): sign
-            case .word(let word)?: words[word]
+            case .symbol(let sign)? where operatorSymbols.values.contains(sign): sign
+            case .word(let word)?: operatorSymbols[word]
             default: nil
             }
         }

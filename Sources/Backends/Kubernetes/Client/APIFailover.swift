@@ -7,7 +7,7 @@ import Synchronization
 actor APIFailover {
     nonisolated let count: Int
     private nonisolated let lastServer: Mutex<String>
-    private let routes: [any APIRoute]
+    private let routes: [any APIServerRoute]
     private let userAgent: String
     private let time: any WallClock
     private var clients: [Int: APIServerClient] = [:]
@@ -17,7 +17,7 @@ actor APIFailover {
     private var hasCurrentFailed = false
     private var isClosed = false
 
-    init(_ routes: [any APIRoute], userAgent: String, time: any WallClock) {
+    init(_ routes: [any APIServerRoute], userAgent: String, time: any WallClock) {
         self.routes = routes
         self.userAgent = userAgent
         self.time = time
@@ -83,7 +83,7 @@ actor APIFailover {
     }
 
     private static func open(
-        _ route: any APIRoute,
+        _ route: any APIServerRoute,
         userAgent: String,
         time: any WallClock
     ) async throws -> APIServerClient {

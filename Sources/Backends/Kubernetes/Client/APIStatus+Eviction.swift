@@ -23,13 +23,13 @@ extension APIStatus {
         case 403 where causes.contains { $0.reason == "NamespaceTerminating" }: return .outcome(.namespaceTerminating)
         // This 403 is not about permissions: the disruption controller has not updated the PDB yet (Kubernetes,
         // `checkAndDecrement` in eviction.go).
-        case 403 where objectKind == "poddisruptionbudget": return .outcome(.budgetSpent(message: message))
+        case 403 where objectKind == "poddisruptionbudget": return .outcome(.blockedByBudget(message: message))
         case 429:
             guard let cause = causes.first(where: { $0.reason == "DisruptionBudget" }) else {
                 return .outcome(.overloaded(retryAfter: retryAfter ?? .seconds(1)))
             }
-            if let retryAfter { return .outcome(.budgetNotCounted(retryAfter: retryAfter)) }
-            return .outcome(.budgetSpent(message: cause.message))
+            if let retryAfter { return .outcome(.budgetNotProcessed(retryAfter: retryAfter)) }
+            return .outcome(.blockedByBudget(message: cause.message))
         // An eviction fails with 500 and no reason only if more than one PDB selects the pod.
         case 500 where isStatus && reason.isEmpty: return .outcome(.impossible(message: message))
         default: return .other

@@ -14,17 +14,17 @@ final class APITransport: Sendable {
     private let access = TransientAuthErrorDetector()
     private let onFailover: @Sendable (String) -> Void
     /// Makes requests wait for an API server that is down. Nil unless the command continues an existing run.
-    let serverWait: APIServerWait?
+    let serverWait: APIServerWaiter?
 
     /// - Parameters:
     ///   - routes: the routes in the order in which they are tried; at least one.
     ///   - onFailover: called with the reason when a route is abandoned for another one.
     init(
-        _ routes: [any APIRoute],
+        _ routes: [any APIServerRoute],
         userAgent: String,
         time: any WallClock,
         rate: RequestRateLimit,
-        serverWait: APIServerWait? = nil,
+        serverWait: APIServerWaiter? = nil,
         onFailover: @escaping @Sendable (String) -> Void
     ) {
         self.time = time

@@ -17,6 +17,6 @@ extension KubernetesClient: ClusterBackend {
     package var nodeReplacement: (any NodeReplacementAPI)? { self }
     package var poweredOffNodes: (any PoweredOffNodeAPI)? { self }
     package var images: (any WorkloadImageSource)? { self }
-    package var health: (any HealthSource)? { self }
+    package var health: (any ClusterHealthSource)? { self }
     package var snapshots: (any SnapshotSource)? { self }
 }

@@ -1,19 +1,19 @@
 /// API discovery: finds out which optional APIs this server serves. Every user is allowed to ask.
 extension KubernetesClient {
     /// The kinds of Dynamic Resource Allocation, each in its newest version; none before Kubernetes 1.32.
-    func deviceKinds() async throws -> [WatchedKind] {
+    func deviceKinds() async throws -> [WatchedResourceKind] {
         let served = try await discover("resource.k8s.io", list: "versions", field: "groupVersion")
         func versions(_ known: String...) -> [String] { known.map { "resource.k8s.io/\($0)" }.filter(served.contains) }
         guard let newest = versions("v1", "v1beta2", "v1beta1").first else { return [] }
         // DeviceTaintRule became stable later than the other kinds, so it may have an older version.
         for version in versions("v1", "v1beta2", "v1alpha3") {
-            let rules = WatchedKind.deviceTaintRules(version)
-            if try await serves(rules) { return WatchedKind.devices(newest) + [rules] }
+            let rules = WatchedResourceKind.deviceTaintRules(version)
+            if try await serves(rules) { return WatchedResourceKind.devices(newest) + [rules] }
         }
-        return WatchedKind.devices(newest)
+        return WatchedResourceKind.devices(newest)
     }
 
-    func serves(_ kind: WatchedKind) async throws -> Bool {
+    func serves(_ kind: WatchedResourceKind) async throws -> Bool {
         try await discover(kind.type.apiVersion, list: "resources", field: "name").contains(kind.plural)
     }
 

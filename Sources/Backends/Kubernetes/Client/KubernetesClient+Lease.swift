@@ -2,7 +2,7 @@ package import BackendAPI
 import ClusterModel
 import HTTP
 
-extension KubernetesClient: LeasingBackend {
+extension KubernetesClient: LeaseCapableBackend {
     /// Evenkeel changes the cluster only if it has renewed its Lease within this time. This time plus the request
     /// timeout is less than the Lease duration. So a request ends before the Lease can expire.
     static let leaseFreshness: Duration = .seconds(5)

@@ -9,12 +9,12 @@ struct ClusterListResult: Sendable {
     var cluster: Cluster
     var eventMapper: WatchEventMapper
     /// Resource versions of the kinds that can be watched.
-    var versions: [WatchedKind: String]
+    var versions: [WatchedResourceKind: String]
 }
 
 /// All objects of one kind, from all pages of its list.
-struct KindListResult: Sendable {
-    var collector = ObjectCollector()
+struct ObjectListResult: Sendable {
+    var collector = KubernetesObjectCollector()
     /// The list's `resourceVersion`. Nil if the kind cannot be listed.
     var version: String?
 }
@@ -35,16 +35,16 @@ extension KubernetesClient {
     /// Lists all kinds concurrently, so that one page is parsed while others are in transit.
     fileprivate func collectAllKinds(
         keepsObjects: Bool = false
-    ) async throws -> (ObjectCollector, [WatchedKind: String]) {
-        let kinds = WatchedKind.all(policyVersion: policyVersion) + (try await deviceKinds())
-        return try await withThrowingTaskGroup(of: (WatchedKind, KindListResult).self) { group in
+    ) async throws -> (KubernetesObjectCollector, [WatchedResourceKind: String]) {
+        let kinds = WatchedResourceKind.all(policyVersion: policyVersion) + (try await deviceKinds())
+        return try await withThrowingTaskGroup(of: (WatchedResourceKind, ObjectListResult).self) { group in
             for kind in kinds {
                 group.addTask { (kind, try await self.list(kind, self.retryPolicy, keepsObjects: keepsObjects)) }
             }
-            var all = ObjectCollector(keepsObjects: keepsObjects)
+            var all = KubernetesObjectCollector(keepsObjects: keepsObjects)
             all.owners.startsFirst = startsFirst
             all.server = try await Self.serverVersion(requester)
-            var versions: [WatchedKind: String] = [:]
+            var versions: [WatchedResourceKind: String] = [:]
             for try await (kind, listed) in group {
                 all.merge(listed.collector)
                 versions[kind] = kind.isListOnly ? nil : listed.version
@@ -58,10 +58,10 @@ extension KubernetesClient {
 
     /// Lists one kind. Starts again if the `continue` token expires, so that all pages show the same moment.
     func list(
-        _ kind: WatchedKind,
+        _ kind: WatchedResourceKind,
         _ retryPolicy: RetryPolicy,
         keepsObjects: Bool = false
-    ) async throws -> KindListResult {
+    ) async throws -> ObjectListResult {
         for attempt in 1...3 {
             if let listing = try await listOnce(kind, retryPolicy, keepsObjects) { return listing }
             DebugLog.retry("list", attempt: attempt, reason: "the continue token expired", ["kind": kind.plural])
@@ -74,17 +74,17 @@ extension KubernetesClient {
 
     /// Lists all pages. Nil if the `continue` token expired (410 Gone).
     private func listOnce(
-        _ kind: WatchedKind,
+        _ kind: WatchedResourceKind,
         _ retryPolicy: RetryPolicy,
         _ keepsObjects: Bool
-    ) async throws -> KindListResult? {
-        var listed = KindListResult(collector: ObjectCollector(keepsObjects: keepsObjects))
+    ) async throws -> ObjectListResult? {
+        var listed = ObjectListResult(collector: KubernetesObjectCollector(keepsObjects: keepsObjects))
         var token: String? = ""
         while let next = token {
             switch try await page(of: kind, continuing: next, retryPolicy, keepsObjects) {
             case .expired: return nil
             case .unavailable(let note):
-                var empty = KindListResult()
+                var empty = ObjectListResult()
                 if try await isWorthReporting(note, about: kind) { empty.collector.notes.insert(note) }
                 return empty
             case .page(let collector, let version, let next):
@@ -99,19 +99,19 @@ extension KubernetesClient {
 
     /// True if the user should be warned that this kind could not be listed. No warning is needed if the server does
     /// not serve the kind. A 403 does not show that, because the server answers 403 for such kinds too.
-    private func isWorthReporting(_ note: SnapshotWarning, about kind: WatchedKind) async throws -> Bool {
+    private func isWorthReporting(_ note: SnapshotWarning, about kind: WatchedResourceKind) async throws -> Bool {
         guard case .notPermitted = note else { return !kind.isListOnly }
         return kind.mayBeAbsent ? try await serves(kind) : true
     }
 
     private enum PageResult {
-        case page(ObjectCollector, version: String, next: String?)
+        case page(KubernetesObjectCollector, version: String, next: String?)
         case expired
         case unavailable(SnapshotWarning)
     }
 
     private func page(
-        of kind: WatchedKind,
+        of kind: WatchedResourceKind,
         continuing token: String,
         _ retryPolicy: RetryPolicy,
         _ keepsObjects: Bool
@@ -132,18 +132,18 @@ extension KubernetesClient {
             }
             guard answer.isSuccess else { throw APIStatus(answer).failure(request, at: self.transport.server) }
             return try answer.read(for: request, at: self.transport.server) {
-                try Self.page(of: kind.type, &$0, ObjectCollector(keepsObjects: keepsObjects))
+                try Self.page(of: kind.type, &$0, KubernetesObjectCollector(keepsObjects: keepsObjects))
             }
         }
     }
 
     private static func page(
-        of type: ObjectType,
+        of type: KubernetesObjectType,
         _ cursor: inout JSONCursor,
-        _ collector: ObjectCollector
+        _ collector: KubernetesObjectCollector
     ) throws -> PageResult {
         var collector = collector
-        let shared = ParseCache()
+        let shared = JSONParseCache()
         var metadata: [String: String] = [:]
         try cursor.object { cursor, key in
             switch key {

@@ -9,7 +9,7 @@ extension KubernetesClient: ClusterMaintenanceAPI {
         try await writeRetryPolicy.run {
             guard let current = try await self.node(node) else { return .gone }
             if current.unschedulable {
-                return current.cordonOwner == owner ? .alreadyOurs : .foreign(owner: current.cordonOwner)
+                return current.cordonOwner == owner ? .alreadyOurs : .cordonedByOther(owner: current.cordonOwner)
             }
             try await self.patch(current, annotation: quoted(owner), unschedulable: "true")
             return .cordoned
@@ -21,7 +21,9 @@ extension KubernetesClient: ClusterMaintenanceAPI {
     package func uncordon(node: String, cordonedBy owner: String?) async throws -> UncordonOutcome {
         try await writeRetryPolicy.run {
             guard let current = try await self.node(node) else { return .nothingToDo }
-            if current.unschedulable, current.cordonOwner != owner { return .foreign(owner: current.cordonOwner) }
+            if current.unschedulable, current.cordonOwner != owner {
+                return .cordonedByOther(owner: current.cordonOwner)
+            }
             if current.unschedulable {
                 try await self.patch(current, annotation: "null", unschedulable: "null")
                 return .uncordoned
@@ -97,14 +99,14 @@ extension KubernetesClient: ClusterMaintenanceAPI {
             purpose: "list poddisruptionbudgets"
         )
         let isBeta = policyVersion == "policy/v1beta1"
-        guard let current = try await getIfExists(podRequest, { try Pod(json: &$0, ParseCache()) }) else {
+        guard let current = try await getIfExists(podRequest, { try Pod(json: &$0, JSONParseCache()) }) else {
             return false
         }
         let count = try await getIfExists(request) { cursor in
             var count = 0
             try cursor.object(at: "items") { cursor in
                 try cursor.array { cursor in
-                    let budget = try DisruptionBudget(json: &cursor, isBeta: isBeta, ParseCache())
+                    let budget = try DisruptionBudget(json: &cursor, isBeta: isBeta, JSONParseCache())
                     if budget.selects(current) { count += 1 }
                 }
             }

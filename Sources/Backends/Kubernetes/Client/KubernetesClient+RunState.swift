@@ -21,12 +21,12 @@ extension KubernetesClient: RunStateStore {
         guard let packed = tryOrLog({ try Gzip.compress(Array(text.utf8)) }) else {
             throw ClusterAPIError.refused("zlib packs nothing")
         }
-        let request = StoredConfigMap(name: Self.name, version: version, binaryData: [Self.key: Data(packed)])
+        let request = EvenkeelConfigMap(name: Self.name, version: version, binaryData: [Self.key: Data(packed)])
             .writeRequest
         return try await retryPolicy.run {
             let answer = try await self.transport.exchange(request)
             if answer.isSuccess {
-                return try answer.read(for: request, at: self.transport.server) { try StoredConfigMap(json: &$0) }
+                return try answer.read(for: request, at: self.transport.server) { try EvenkeelConfigMap(json: &$0) }
                     .version
             }
             let status = APIStatus(answer)

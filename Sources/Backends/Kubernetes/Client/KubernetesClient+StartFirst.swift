@@ -50,7 +50,7 @@ extension KubernetesClient {
         let path = "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)"
         let purpose = "get pods in namespace \(pod.namespace)"
         let seen = try await getIfExists(APITransport.Request(path: path, purpose: purpose)) {
-            try Pod(json: &$0, ParseCache())
+            try Pod(json: &$0, JSONParseCache())
         }
         guard let seen, seen.uid == uid, let owner = seen.owner, owner.kind == "ReplicaSet" else { return nil }
         return seen.labels["pod-template-hash"].map { (owner.name, $0) }

@@ -2,7 +2,7 @@ import ClusterModel
 
 /// Sets and removes the taint that keeps new pods off nodes that the run will drain later.
 extension KubernetesClient {
-    private static let steeringTaint = OwnedTaint(
+    private static let steeringTaint = EvenkeelTaint(
         key: PendingMaintenanceTaint.taint.key,
         effect: PendingMaintenanceTaint.taint.effect,
         annotation: PendingMaintenanceTaint.ownerAnnotation

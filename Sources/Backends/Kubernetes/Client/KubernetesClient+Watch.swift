@@ -25,22 +25,22 @@ extension KubernetesClient {
     /// persists, the error is thrown.
     private func listAgain(after end: WatchEndReason, interrupted: (String) -> Void) async throws -> ClusterListResult {
         var isReported = false
-        func tell(_ reason: String) {
+        func reportInterruptionOnce(_ reason: String) {
             if !isReported { interrupted(reason) }
             isReported = true
         }
-        if case .lost(let reason) = end { tell(reason) }
+        if case .lost(let reason) = end { reportInterruptionOnce(reason) }
         var denials = 0
         while true {
             do {
                 return try await listEverything()
             } catch ClusterAPIError.unreachable(let reason) {
                 denials = 0
-                tell(reason)
+                reportInterruptionOnce(reason)
             } catch let error as ClusterAPIError {
                 denials += 1
                 if denials > 5 { throw error }
-                tell("\(error)")
+                reportInterruptionOnce("\(error)")
             }
             DebugLog.retry("watch", delay: .seconds(2), reason: "the list request failed")
             try await time.sleep(until: time.now + .seconds(2))
@@ -78,7 +78,7 @@ extension KubernetesClient {
     /// Polls the ResourceQuotas every minute. A wave may be waiting for pods that a quota blocks, and a user may raise
     /// that quota.
     private func pollQuotas(
-        since start: [PodQuota],
+        since start: [PodResourceQuota],
         until due: Instant,
         _ emit: @Sendable (ClusterWatchEvent) -> Void
     ) async throws -> WatchEndReason {
@@ -99,7 +99,7 @@ extension KubernetesClient {
     /// Watches one kind, and resumes the stream when it ends. Lists this kind again after 410 Gone, or after two failed
     /// attempts.
     private func watch(
-        _ kind: WatchedKind,
+        _ kind: WatchedResourceKind,
         from start: String,
         until due: Instant,
         _ eventMapper: WatchEventMapper,
@@ -133,7 +133,7 @@ extension KubernetesClient {
     ///
     /// - Returns: the reason why changes may have been missed, or nil if none were missed.
     private func follow(
-        _ kind: WatchedKind,
+        _ kind: WatchedResourceKind,
         _ version: inout String,
         _ failures: inout Int,
         _ eventMapper: WatchEventMapper,
@@ -162,7 +162,7 @@ extension KubernetesClient {
 
     /// - Returns: the Status with which the server ended the watch, or nil if the stream ended normally.
     private func stream(
-        _ kind: WatchedKind,
+        _ kind: WatchedResourceKind,
         _ version: inout String,
         opened: () -> Void,
         _ eventMapper: WatchEventMapper,
@@ -188,7 +188,7 @@ extension KubernetesClient {
     }
 
     /// Builds a watch request that lasts about a minute, so that a silently dead connection is noticed soon.
-    private func request(_ kind: WatchedKind, _ version: String) -> APITransport.Request {
+    private func request(_ kind: WatchedResourceKind, _ version: String) -> APITransport.Request {
         let seconds = Int64(50 + retryPolicy.jitter() * 20)
         let query = "watch=1&allowWatchBookmarks=true&timeoutSeconds=\(seconds)&resourceVersion=\(version)"
         return APITransport.Request(

@@ -50,12 +50,12 @@ package final class KubernetesClient: Sendable {
     ///   - onFailover: called with the reason when a route is abandoned for another one.
     /// - Throws: `ControlError`, with a one-line message.
     package static func connect(
-        by routes: [any APIRoute],
+        by routes: [any APIServerRoute],
         userAgent: String,
         time: any WallClock,
         rate: RequestRateLimit = .standard,
         startsFirst: Bool = false,
-        serverWait: APIServerWait? = nil,
+        serverWait: APIServerWaiter? = nil,
         jitter: @escaping @Sendable () -> Double = { Double.random(in: 0...1) },
         onFailover: @escaping @Sendable (String) -> Void = { _ in }
     ) async throws -> KubernetesClient {

@@ -8,7 +8,7 @@ enum WatchEvent {
     /// The server ends the watch. Code 410 means that the `resourceVersion` is too old.
     case ended(APIStatus)
 
-    init(_ line: [UInt8], of kind: WatchedKind, _ eventMapper: WatchEventMapper) throws {
+    init(_ line: [UInt8], of kind: WatchedResourceKind, _ eventMapper: WatchEventMapper) throws {
         self = try line.withUnsafeBufferPointer { buffer in
             var cursor = JSONCursor(buffer)
             var type = ""
@@ -30,7 +30,7 @@ enum WatchEvent {
     private init(
         _ type: String,
         _ object: inout JSONCursor,
-        of kind: WatchedKind,
+        of kind: WatchedResourceKind,
         _ eventMapper: WatchEventMapper
     ) throws {
         if type == "ERROR" {

@@ -1,7 +1,8 @@
 import ClusterModel
 
 extension WatchEventMapper.KnownObjects {
-    mutating func changes(relisting type: ObjectType, _ listed: ObjectCollector) -> [ClusterChange] {
+    mutating func changes(relisting type: KubernetesObjectType, _ listed: KubernetesObjectCollector) -> [ClusterChange]
+    {
         switch type.kind {
         case "Lease": return changes(of: listed.leaders)
         case "CSINode": return changes(of: listed.volumeLimits)
@@ -26,7 +27,10 @@ extension WatchEventMapper.KnownObjects {
             + limits.sorted { $0.key < $1.key }.map { .volumeLimits(node: $0.key, $0.value) }
     }
 
-    private mutating func deletions(of type: ObjectType, unlike listed: ObjectCollector) -> [ClusterChange] {
+    private mutating func deletions(
+        of type: KubernetesObjectType,
+        unlike listed: KubernetesObjectCollector
+    ) -> [ClusterChange] {
         switch type.kind {
         case "Pod":
             let present = Dictionary(listed.pods.map { ($0.id, $0.uid) }, uniquingKeysWith: { _, last in last })
@@ -53,7 +57,10 @@ extension WatchEventMapper.KnownObjects {
     }
 
     /// The known claims, volumes, storage classes or controllers that are missing from the new list.
-    private func deletedObjects(of type: ObjectType, unlike listed: ObjectCollector) -> [ParsedKubernetesObject] {
+    private func deletedObjects(
+        of type: KubernetesObjectType,
+        unlike listed: KubernetesObjectCollector
+    ) -> [ParsedKubernetesObject] {
         switch type.kind {
         case "PersistentVolumeClaim":
             storage.claims.values.filter { listed.storage.claims[$0.id] == nil }.map { .claim($0) }
@@ -69,7 +76,7 @@ extension WatchEventMapper.KnownObjects {
     }
 }
 
-extension ObjectCollector {
+extension KubernetesObjectCollector {
     /// The listed objects, for the kinds in which each object becomes a `ClusterChange` of its own.
     fileprivate var objects: [ParsedKubernetesObject] {
         let workloads = owners.controllers.values.map { ParsedKubernetesObject.controller($0) }

@@ -6,7 +6,7 @@ import Synchronization
 /// volumes.
 final class WatchEventMapper: Sendable {
     /// A pod as it was parsed, without the fields that are derived from its controller.
-    typealias ParsedPod = (pod: Pod, make: PodSpecAtCreation)
+    typealias ParsedPod = (pod: Pod, make: OriginalPodSpec)
 
     struct KnownObjects {
         var owners: ControllerIndex
@@ -15,7 +15,7 @@ final class WatchEventMapper: Sendable {
         var partsOfRollouts: [WorkloadID: [WorkloadID: Workload]]
         var storage: StorageObjects
         var devices: DRAObjectIndex
-        let images: PullPolicyNeverImages
+        let images: NeverPulledImages
         /// The counts of DRA devices that were last emitted as a change.
         var deviceCounts: DeviceInventory
         var nodesWithVolumeLimits: Set<String>
@@ -32,10 +32,10 @@ final class WatchEventMapper: Sendable {
 
     private let known: Mutex<KnownObjects>
     private let emitLock = Mutex(())
-    private let fence: LeaseFence?
+    private let fence: LeaseWriteGuard?
 
     /// - Parameter fence: is notified of each change of the Lease holder.
-    init(_ collector: ObjectCollector, fence: LeaseFence? = nil) {
+    init(_ collector: KubernetesObjectCollector, fence: LeaseWriteGuard? = nil) {
         self.fence = fence
         let owners = collector.ownersWithNodeFeatures
         known = Mutex(
@@ -45,7 +45,7 @@ final class WatchEventMapper: Sendable {
                 storage: collector.storage,
                 devices: collector.devices,
                 images: collector.unpulledImages,
-                deviceCounts: DeviceCounter.devices(collector.devices),
+                deviceCounts: DRADeviceCounter.devices(collector.devices),
                 nodesWithVolumeLimits: Set(collector.volumeLimits.keys),
                 leaders: collector.leaders,
                 pods: zip(collector.pods, collector.podOrigins).reduce(into: [:]) { pods, read in
@@ -69,14 +69,14 @@ final class WatchEventMapper: Sendable {
 
     /// Returns the changes after one kind was listed again: all listed objects, and the deletions since the last known
     /// state.
-    func changes(relisting type: ObjectType, _ listed: ObjectCollector) -> [ClusterChange] {
+    func changes(relisting type: KubernetesObjectType, _ listed: KubernetesObjectCollector) -> [ClusterChange] {
         known.withLock { $0.changes(relisting: type, listed) }
     }
 
     /// Returns the changes that one watched object causes. Empty if the object is irrelevant.
-    func changes(of type: ObjectType, gone: Bool, _ cursor: inout JSONCursor) throws -> [ClusterChange] {
+    func changes(of type: KubernetesObjectType, gone: Bool, _ cursor: inout JSONCursor) throws -> [ClusterChange] {
         let start = cursor
-        let object = try ParsedKubernetesObject(type, &cursor, ParseCache())
+        let object = try ParsedKubernetesObject(type, &cursor, JSONParseCache())
         if case .pod(let pod, _) = object, pod.isProbePod { return [] }
         let servers = gone ? [:] : object.servers(from: start)
         if case .lease(let lease) = object, lease.isOurs { fence?.recordWatchedHolder(gone ? "" : lease.holder) }
@@ -188,7 +188,7 @@ extension WatchEventMapper.KnownObjects {
     /// Counts the DRA devices again, and emits a change only if the counts differ. ResourceClaims change with every
     /// pod, but the counts rarely do.
     mutating func recountDevices() -> [ClusterChange] {
-        let counted = DeviceCounter.devices(devices)
+        let counted = DRADeviceCounter.devices(devices)
         defer { self.deviceCounts = counted }
         return counted == self.deviceCounts ? [] : [.devices(counted)]
     }

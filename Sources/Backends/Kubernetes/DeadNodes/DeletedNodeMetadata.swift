@@ -16,9 +16,9 @@ struct DeletedNodeMetadata {
         var traits: CustomNodeMetadata
     }
 
-    private(set) var map: StoredConfigMap
+    private(set) var map: EvenkeelConfigMap
 
-    init(_ map: StoredConfigMap?) { self.map = map ?? StoredConfigMap(name: Self.name) }
+    init(_ map: EvenkeelConfigMap?) { self.map = map ?? EvenkeelConfigMap(name: Self.name) }
 
     func traits(of node: String) -> CustomNodeMetadata? { map.data[node].flatMap(Self.entry)?.traits }
 

@@ -4,7 +4,7 @@ package import ClusterModel
 /// Marks a powered-off node with the taint `node.kubernetes.io/out-of-service`. Evenkeel removes this taint only if it
 /// has set it.
 extension KubernetesClient: PoweredOffNodeAPI {
-    private static let outOfService = OwnedTaint(
+    private static let outOfService = EvenkeelTaint(
         key: Taint.outOfServiceKey,
         value: "nodeshutdown",
         effect: .noExecute,
@@ -40,7 +40,7 @@ extension KubernetesClient: PoweredOffNodeAPI {
 
     /// The pods that are bound to a node, except DaemonSet pods, mirror pods and finished pods.
     private func podsLeft(on node: String) async throws -> [Pod] {
-        let shared = ParseCache()
+        let shared = JSONParseCache()
         return try await requester.get("/api/v1/pods?fieldSelector=spec.nodeName%3D\(node)", to: "list pods") {
             cursor in
             var pods: [Pod] = []

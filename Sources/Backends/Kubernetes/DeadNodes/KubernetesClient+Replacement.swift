@@ -74,8 +74,8 @@ extension KubernetesClient: NodeReplacementAPI {
     /// The metadata to copy to the replacement node. Omits labels that volumes use for node affinity, because the
     /// volumes' data stays on the old node.
     private func traits(of node: String, for replacementNode: String) async throws -> CustomNodeMetadata {
-        var collector = ObjectCollector()
-        for kind in WatchedKind.storageKinds {
+        var collector = KubernetesObjectCollector()
+        for kind in WatchedResourceKind.storageKinds {
             collector.merge(try await list(kind, writeRetryPolicy).collector)
         }
         return try await customMetadata(of: node, for: replacementNode).without(labels: collector.storage.nodeKeys)

@@ -34,7 +34,7 @@ struct ObjectMetadata {
 
     mutating func read(
         _ cursor: inout JSONCursor,
-        _ shared: ParseCache = ParseCache(),
+        _ shared: JSONParseCache = JSONParseCache(),
         annotations wanted: AnnotationFilter = .all
     ) throws {
         try cursor.object { cursor, key in
@@ -61,7 +61,7 @@ struct ObjectMetadata {
 
     private mutating func readAnnotations(
         _ cursor: inout JSONCursor,
-        _ shared: ParseCache,
+        _ shared: JSONParseCache,
         _ wanted: AnnotationFilter
     ) throws {
         switch wanted {

@@ -5,7 +5,7 @@ import Support
 enum ParsedKubernetesObject {
     /// A node, with the names of all its images if they are known.
     case node(Node, images: Set<String>?)
-    case pod(Pod, PodSpecAtCreation)
+    case pod(Pod, OriginalPodSpec)
     case budget(DisruptionBudget)
     case controller(WorkloadController)
     case claim(PersistentVolumeClaim)
@@ -22,14 +22,14 @@ enum ParsedKubernetesObject {
     case apiHosts(APIServerAddresses)
     case webhooks(configuration: String, [FailClosedWebhook])
     case service(ServiceSelector)
-    case quota(PodQuota)
+    case quota(PodResourceQuota)
     case recommendation(VPARecommendation)
     case autoscaler(HorizontalPodAutoscaler)
 
     /// Parses an object of a known type.
     ///
     /// - Throws: a `JSONError` that names the object.
-    init(_ type: ObjectType, _ cursor: inout JSONCursor, _ shared: ParseCache) throws {
+    init(_ type: KubernetesObjectType, _ cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
         let start = cursor
         do {
             self = try Self.read(type, &cursor, shared)
@@ -41,9 +41,9 @@ enum ParsedKubernetesObject {
     }
 
     private static func read(
-        _ type: ObjectType,
+        _ type: KubernetesObjectType,
         _ cursor: inout JSONCursor,
-        _ shared: ParseCache
+        _ shared: JSONParseCache
     ) throws -> ParsedKubernetesObject {
         switch type.kind {
         case "Pod":
@@ -65,7 +65,7 @@ enum ParsedKubernetesObject {
         case "ValidatingWebhookConfiguration", "MutatingWebhookConfiguration":
             return try readWebhooks(type.kind, &cursor, shared)
         case "Service": return .service(try ServiceSelector(json: &cursor, shared))
-        case "ResourceQuota": return .quota(try PodQuota(json: &cursor, shared))
+        case "ResourceQuota": return .quota(try PodResourceQuota(json: &cursor, shared))
         case "VerticalPodAutoscaler": return .recommendation(try VPARecommendation(json: &cursor, shared))
         case "HorizontalPodAutoscaler": return .autoscaler(try HorizontalPodAutoscaler(json: &cursor, shared))
         case "Lease": return .lease(try LeaderLease(json: &cursor, shared))
@@ -83,8 +83,10 @@ enum ParsedKubernetesObject {
         }
     }
 
-    private static func readNamespace(_ cursor: inout JSONCursor, _ shared: ParseCache) throws -> ParsedKubernetesObject
-    {
+    private static func readNamespace(
+        _ cursor: inout JSONCursor,
+        _ shared: JSONParseCache
+    ) throws -> ParsedKubernetesObject {
         var head = ObjectMetadata()
         try cursor.object(at: "metadata") { try head.read(&$0, shared, annotations: .none) }
         // The API server gives every namespace this label.
@@ -95,7 +97,7 @@ enum ParsedKubernetesObject {
     private static func readWebhooks(
         _ kind: String,
         _ cursor: inout JSONCursor,
-        _ shared: ParseCache
+        _ shared: JSONParseCache
     ) throws -> ParsedKubernetesObject {
         var head = ObjectMetadata()
         var webhooks: [FailClosedWebhook] = []
@@ -138,7 +140,7 @@ enum ParsedKubernetesObject {
 
     /// Names an object that cannot be parsed, for the error message. Uses the metadata that is readable before the
     /// error.
-    private static func subject(_ type: ObjectType, _ start: JSONCursor) -> String {
+    private static func subject(_ type: KubernetesObjectType, _ start: JSONCursor) -> String {
         var ahead = start
         var head = ObjectMetadata()
         tryOrLog { try ahead.object(at: "metadata") { try head.read(&$0, annotations: .none) } }

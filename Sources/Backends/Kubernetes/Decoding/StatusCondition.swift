@@ -15,7 +15,7 @@ struct StatusCondition {
 
     static func each(
         _ cursor: inout JSONCursor,
-        _ shared: ParseCache = ParseCache(),
+        _ shared: JSONParseCache = JSONParseCache(),
         _ body: (StatusCondition) throws -> Void
     ) throws {
         try cursor.array { cursor in

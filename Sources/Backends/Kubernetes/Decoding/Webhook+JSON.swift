@@ -91,7 +91,7 @@ struct ServiceSelector {
     /// The Service's `externalIPs`.
     var externalIPs: [String] = []
 
-    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+    init(json cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
         var head = ObjectMetadata()
         var labels: Labels = [:]
         var (type, hosts) = ("", [String]())

@@ -8,7 +8,7 @@ struct DeviceClaim: Hashable, Sendable {
     private(set) var hasConstraints = false
     private(set) var allocation: [AllocatedDevice] = []
 
-    init(json cursor: inout JSONCursor, _ shared: ParseCache, isTemplate: Bool) throws {
+    init(json cursor: inout JSONCursor, _ shared: JSONParseCache, isTemplate: Bool) throws {
         var head = ObjectMetadata()
         try cursor.object { cursor, key in
             switch key {

@@ -9,7 +9,7 @@ struct DeviceClass: Hashable, Sendable {
     /// This prefix plus the class name is the implicit extended resource of each class.
     static let resourcePrefix = "deviceclass.resource.kubernetes.io/"
 
-    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+    init(json cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
         var head = ObjectMetadata()
         try cursor.object { cursor, key in
             switch key {

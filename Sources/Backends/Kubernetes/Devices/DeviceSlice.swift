@@ -30,7 +30,7 @@ struct DeviceSlice: Hashable, Sendable {
         var isTainted = false
     }
 
-    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+    init(json cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
         var head = ObjectMetadata()
         var node: String?
         try cursor.object { cursor, key in

@@ -5,7 +5,7 @@ struct DeviceTaintRule: Hashable, Sendable {
     private var selector: [String: String]?
     private var effect = ""
 
-    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+    init(json cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
         var head = ObjectMetadata()
         try cursor.object { cursor, key in
             switch key {

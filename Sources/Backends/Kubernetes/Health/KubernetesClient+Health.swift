@@ -4,7 +4,7 @@ import Foundation
 import Support
 
 /// Builds the cluster's health report. If RBAC forbids reading some of the data, the report names the missing parts.
-extension KubernetesClient: HealthSource {
+extension KubernetesClient: ClusterHealthSource {
     package func healthReport() async throws -> HealthReport {
         var report = HealthReport()
         try await readSection("the health checks", &report) { try await self.readChecks(&$0) }

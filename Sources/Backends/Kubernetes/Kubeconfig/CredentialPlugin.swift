@@ -54,10 +54,10 @@ package struct CredentialPlugin: Sendable, Hashable {
         /// Describes how the process failed. Nil if it succeeded.
         var failure: String? {
             if status.isSuccess { return nil }
-            let words = lastErrorLine.isEmpty ? "" : ": \(lastErrorLine)"
+            let detail = lastErrorLine.isEmpty ? "" : ": \(lastErrorLine)"
             return switch status {
-            case .exited(let code): "ended with code \(code)\(words)"
-            case .signaled(let signal): "was ended by signal \(signal)\(words)"
+            case .exited(let code): "ended with code \(code)\(detail)"
+            case .signaled(let signal): "was ended by signal \(signal)\(detail)"
             }
         }
     }
@@ -137,8 +137,8 @@ extension CredentialPlugin {
     }
 
     private static func oneLine(_ text: String) -> String {
-        let words = text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
-        return words.count > 300 ? words.prefix(300) + "…" : words
+        let detail = text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+        return detail.count > 300 ? detail.prefix(300) + "…" : detail
     }
 
     private func credential(in bytes: [UInt8]) throws -> PluginCredential {

@@ -15,7 +15,7 @@ struct SnapshotCompleteness: Hashable, Sendable {
     private static let minNamespaces = 4
 
     /// True if the cluster seems to have pods that are not in the snapshot.
-    func isMissingPods(of collector: ObjectCollector) -> Bool {
+    func isMissingPods(of collector: KubernetesObjectCollector) -> Bool {
         if hasMorePods || isDump && podLists < Self.minNamespaces { return true }
         let seen = Set(collector.pods.map(\.id.namespace))
         let system = "kube-system"
@@ -23,7 +23,7 @@ struct SnapshotCompleteness: Hashable, Sendable {
     }
 }
 
-extension ObjectCollector {
+extension KubernetesObjectCollector {
     /// If the snapshot has no status for nodes or pods, assumes that they are Ready, and adds a warning.
     mutating func assumeMissingStatus() {
         hasPartialPods = gaps.isMissingPods(of: self)

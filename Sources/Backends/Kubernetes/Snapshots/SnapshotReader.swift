@@ -35,8 +35,8 @@ package enum SnapshotReader {
         _ paths: [String],
         _ standardInput: FileHandle,
         keepsObjects: Bool = false
-    ) throws(SnapshotError) -> ObjectCollector {
-        var collector = ObjectCollector(keepsObjects: keepsObjects)
+    ) throws(SnapshotError) -> KubernetesObjectCollector {
+        var collector = KubernetesObjectCollector(keepsObjects: keepsObjects)
         for path in paths {
             for file in try SnapshotFiles.files(at: path) {
                 do throws(SnapshotError) {
@@ -78,7 +78,7 @@ package enum SnapshotReader {
     private static func read(
         _ path: String,
         _ standardInput: FileHandle,
-        into collector: inout ObjectCollector
+        into collector: inout KubernetesObjectCollector
     ) throws(SnapshotError) {
         let file = path == "-" ? "standard input" : path
         try mappingErrors(file) {
@@ -114,8 +114,8 @@ package enum SnapshotReader {
     static func read(
         _ bytes: UnsafeRawBufferPointer,
         _ file: String,
-        pages: MappedPageReleaser? = nil,
-        into collector: inout ObjectCollector,
+        pages: MemoryPageReleaser? = nil,
+        into collector: inout KubernetesObjectCollector,
         layer: Int = 0
     ) throws {
         if layer > 4 { throw SnapshotError.malformed(file: file, why: "is packed too many times") }
@@ -148,12 +148,12 @@ package enum SnapshotReader {
         _ bytes: UnsafeBufferPointer<UInt8>,
         from start: Int,
         _ file: String,
-        _ pages: MappedPageReleaser?,
-        into collector: inout ObjectCollector
+        _ pages: MemoryPageReleaser?,
+        into collector: inout KubernetesObjectCollector
     ) throws {
         var cursor = JSONCursor(bytes)
         cursor.offset = start
-        let shared = ParseCache(pages: pages)
+        let shared = JSONParseCache(pages: pages)
         defer { if shared.hasNodeReadiness { collector.gaps.hasNodeReadiness = true } }
         try collector.readDocument(&cursor, shared)
         cursor.skipTerminalOutput(into: &collector)
@@ -185,7 +185,7 @@ package enum SnapshotReader {
         _ bytes: UnsafeRawBufferPointer,
         _ archive: String,
         isZip: Bool,
-        into collector: inout ObjectCollector,
+        into collector: inout KubernetesObjectCollector,
         layer: Int
     ) throws {
         func readFile(_ name: String, _ content: UnsafeRawBufferPointer) throws {
@@ -215,7 +215,7 @@ package enum SnapshotReader {
 
 extension JSONCursor {
     /// Skips terminal output after the objects: a prompt, kubectl's Forbidden errors, or the container logs in a dump.
-    fileprivate mutating func skipTerminalOutput(into collector: inout ObjectCollector) {
+    fileprivate mutating func skipTerminalOutput(into collector: inout KubernetesObjectCollector) {
         while !isAtEnd(), isAtPlainText {
             if bytes[offset...].starts(with: "==== START logs".utf8) {
                 collector.gaps.isDump = true

@@ -34,18 +34,18 @@ struct AgentCommand: AsyncParsableCommand {
 
     @OptionGroup var service: UnattendedCommandOptions
 
-    @OptionGroup(title: "Cluster") var site: ClusterOptions
+    @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
             // If a self-update has installed a new Evenkeel executable, switch to it. Do so before reading the
             // settings, which may need the new version.
             if !trial { selfUpdate.execSelected(arguments) }
-            let settings = try site.settings()
+            let settings = try clusterOptions.settings()
             let agent = try await agent(settings)
             if trial { return try await agent.runTrial() }
             if trustClock { try agent.trustClock() }
-            let machines = DeadMachineMonitor(site, agent.program, agent.maintenance)
+            let machines = DeadMachineMonitor(clusterOptions, agent.program, agent.maintenance)
             if once {
                 try await untilSignalled([{ try await checkOnce(agent, machines) }])
                 // If an order (a signed remote instruction) has just delivered a new Evenkeel executable, switch to it.
@@ -90,7 +90,7 @@ struct AgentCommand: AsyncParsableCommand {
             }
             try await MonotonicWallClock().sleep(until: MonotonicWallClock().now + interval)
             // Reload the settings. If they are invalid, the agent keeps working with the last valid settings.
-            do { agent = try await self.agent(try site.settings(), known: agent.cluster) } catch {
+            do { agent = try await self.agent(try clusterOptions.settings(), known: agent.cluster) } catch {
                 try Task.checkCancellation()
                 Console.printNote("evenkeel: \(error); keeps its earlier settings")
             }
@@ -99,26 +99,26 @@ struct AgentCommand: AsyncParsableCommand {
 
     private var arguments: [String] { Array(CommandLine.arguments.dropFirst()) }
 
-    private var selfUpdate: SelfUpdate { service.selfUpdate(at: site) }
+    private var selfUpdate: SelfUpdate { service.selfUpdate(at: clusterOptions) }
 
     /// - Parameter known: the cluster's details from this process's last successful connection.
     private func agent(_ settings: Settings, known: AgentClusterInfo? = nil) async throws -> SiteAgent {
         let orders = settings.orders
         guard let from = orders.source, orders.signers != nil else {
             throw CommandError(
-                "\(site.file): orders: `from` and `signers` are missing: say where orders come from, and who may sign",
+                "\(clusterOptions.file): orders: `from` and `signers` are missing: say where orders come from, and who may sign",
                 code: .usage
             )
         }
         let cluster = try await cluster(settings, known: known)
-        let name = ClusterName(cluster.name, identity: cluster.identity)
+        let name = ClusterIdentity(cluster.name, identity: cluster.identity)
         return SiteAgent(
             orders,
             from: from,
             cluster: cluster,
-            program: try service.program(on: name, at: site, arguments: arguments),
-            maintenance: LiveScheduledMaintenanceContext(
-                site,
+            program: try service.program(on: name, at: clusterOptions, arguments: arguments),
+            maintenance: LiveMaintenanceContext(
+                clusterOptions,
                 settings,
                 cluster: name,
                 state: try service.stateFolder(on: name)
@@ -136,11 +136,11 @@ struct AgentCommand: AsyncParsableCommand {
     ///
     /// While a new Evenkeel executable is being tested after a self-update, an unreachable cluster is an error instead.
     private func cluster(_ settings: Settings, known: AgentClusterInfo?) async throws -> AgentClusterInfo {
-        do { return try await site.withBackend(settings) { try await Self.cluster(of: $0, settings) } } catch
+        do { return try await clusterOptions.withBackend(settings) { try await Self.cluster(of: $0, settings) } } catch
             where !trial && !Task.isCancelled
         {
-            let runs = site.localClusterName(settings).flatMap { name in
-                tryOrLog { try service.stateFolder(on: ClusterName(name)) }
+            let runs = clusterOptions.localClusterName(settings).flatMap { name in
+                tryOrLog { try service.stateFolder(on: ClusterIdentity(name)) }
             }
             guard var last = try known ?? runs.flatMap(AgentClusterInfo.lastKnown(in:)) else { throw error }
             last.connectionError = "\(error)"

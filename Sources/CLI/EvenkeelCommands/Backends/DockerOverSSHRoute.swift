@@ -7,7 +7,7 @@ import SSH
 import Support
 
 /// A route to the Docker Engine of a Swarm manager or other host, through SSH. The engine needs no open port.
-final class DockerOverSSHRoute: DockerRoute {
+final class DockerOverSSHRoute: DockerConnectionRoute {
     let target: NodeSSHTarget
     private let shell: SSHNodeShell
 

@@ -62,7 +62,7 @@ extension ClusterOptions {
     }
 }
 
-extension PoweredOffOptions {
+extension PoweredOffNodeOptions {
     var systemOptions: [OrchestratorSpecificOption] {
         (confirmOff == nil ? [] : [OrchestratorSpecificOption(name: "--powered-off")])
             + (offCheck == nil ? [] : [OrchestratorSpecificOption(name: "--off-check")])

@@ -10,7 +10,7 @@ import Synchronization
 
 /// A route to the API server through SSH to a control-plane node. The kubeconfig is read from the node and kept only in
 /// memory.
-final class SSHTunnelAPIRoute: APIRoute {
+final class SSHTunnelAPIRoute: APIServerRoute {
     /// The paths at which kubeadm, k3s and RKE2 store the admin kubeconfig.
     static let defaultKubeconfigPaths = [
         "/etc/kubernetes/admin.conf", "/etc/rancher/k3s/k3s.yaml", "/etc/rancher/rke2/rke2.yaml",
@@ -58,7 +58,7 @@ final class SSHTunnelAPIRoute: APIRoute {
         guard let address = config.address else {
             throw ClusterAPIError.refused("\(path) on \(target.node): its server is no URL")
         }
-        let failure = LastForwardingFailure()
+        let failure = LastTunnelFailure()
         let forwarding = try await shell.forward(through: target, to: address.host, port: address.port) {
             failure.set($0)
         }
@@ -93,7 +93,7 @@ struct SSHTunnelAPIConnection: APIConnection {
     let shell: SSHNodeShell
     let target: NodeSSHTarget
     let forwarding: SSHPortForwarding
-    let failure: LastForwardingFailure
+    let failure: LastTunnelFailure
 
     var address: APIAddress? { APIAddress(host: "127.0.0.1", port: forwarding.port) }
     var name: String { "\(config.server) through \(target.node)" }
@@ -108,7 +108,7 @@ struct SSHTunnelAPIConnection: APIConnection {
 }
 
 /// Holds the reason why port forwarding failed. The event loop sets it, and the failed request reads it.
-final class LastForwardingFailure: Sendable {
+final class LastTunnelFailure: Sendable {
     private let text = Mutex<String?>(nil)
 
     func set(_ error: any Error) {

@@ -34,7 +34,7 @@ extension ClusterOptions {
         to swarm: SwarmSettings,
         _ settings: Settings,
         _ access: SSHAccessResolver?
-    ) async throws -> [any DockerRoute] {
+    ) async throws -> [any DockerConnectionRoute] {
         if !swarm.isConfigured {
             throw CommandError("--swarm-via: names no manager: write it as m1,m2,m3", code: .usage)
         }

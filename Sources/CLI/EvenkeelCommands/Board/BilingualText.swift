@@ -8,7 +8,7 @@ struct BilingualText: Hashable, Sendable, Encodable, ExpressibleByStringInterpol
 
     init(_ text: String) {
         en = text
-        ko = KoreanPhrases.translation(of: text)
+        ko = KoreanProgressTranslations.translation(of: text)
     }
 
     init(stringLiteral text: String) { self.init(text) }

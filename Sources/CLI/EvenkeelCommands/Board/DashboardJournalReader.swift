@@ -15,21 +15,21 @@ actor DashboardJournalReader {
     private let runID: String?
     private let location: JournalLocation
     private let time: any WallClock
-    private var followedRun: FollowedRun?
+    private var followedRun: DisplayedRun?
     private var isLast = true
     /// A cache of translated texts, because many nodes have the same text.
     private var texts: [String: BilingualText] = [:]
 
     private static let maxLogLines = 300
 
-    private struct FollowedRun {
+    private struct DisplayedRun {
         var history: RunHistory
         var journalPosition = JournalPosition()
         var bars: NodeGanttBars
-        var health: [RunHealthSample.Subject: RunHealthSample] = [:]
+        var health: [RunHealthSample.MonitoredObject: RunHealthSample] = [:]
         var log: [DashboardState.LogLine] = []
         var lines = 0
-        var refusals = RepeatedEvictionDenialFilter()
+        var refusals = EvictionErrorDeduplicator()
         var samples = 0
     }
 
@@ -64,9 +64,9 @@ actor DashboardJournalReader {
         if followedRun?.history.record.id != record.id { followedRun = try Self.begin(record) }
     }
 
-    private static func begin(_ record: RunRecord) throws -> FollowedRun {
+    private static func begin(_ record: RunRecord) throws -> DisplayedRun {
         let plan = try LoadedPlan(of: record).plan
-        return FollowedRun(history: RunHistory(record, plan), bars: NodeGanttBars(of: plan))
+        return DisplayedRun(history: RunHistory(record, plan), bars: NodeGanttBars(of: plan))
     }
 
     // MARK: What is shown
@@ -117,7 +117,7 @@ actor DashboardJournalReader {
 
     // MARK: Reading on
 
-    private func current() async throws -> FollowedRun {
+    private func current() async throws -> DisplayedRun {
         if followedRun == nil { try await open() }
         guard var next = followedRun else { throw UserError("\(journal.file): no run is recorded") }
         let tail = try await journal.follow(next.history.record.id, from: &next.journalPosition)
@@ -136,7 +136,7 @@ actor DashboardJournalReader {
         return next
     }
 
-    private static func appendLog(_ events: [RecordedEvent], in following: inout FollowedRun) {
+    private static func appendLog(_ events: [RecordedEvent], in following: inout DisplayedRun) {
         let lines = RunLogFormatter(scope: .nodes)
         for entry in events where !following.refusals.repeats(entry.event) {
             for text in lines.shortTexts(for: entry.event) {
@@ -153,7 +153,7 @@ actor DashboardJournalReader {
         following.log = following.log.suffix(maxLogLines)
     }
 
-    private func status(_ following: FollowedRun) -> RunStatusReport {
+    private func status(_ following: DisplayedRun) -> RunStatusReport {
         RunStatusReport(following.history, SuggestedCommands(location: location, journal: journal.file))
     }
 
@@ -211,7 +211,9 @@ actor DashboardJournalReader {
         }
     }
 
-    private static func workloads(_ health: [RunHealthSample.Subject: RunHealthSample]) -> [DashboardState.Workload] {
+    private static func workloads(
+        _ health: [RunHealthSample.MonitoredObject: RunHealthSample]
+    ) -> [DashboardState.Workload] {
         var keep: [WorkloadID: Int] = [:]
         for case (.budget, let sample) in health {
             for workload in sample.workloads { keep[workload] = max(keep[workload] ?? 0, sample.wanted) }

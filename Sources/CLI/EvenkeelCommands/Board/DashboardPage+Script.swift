@@ -2,7 +2,7 @@ import Reporting
 
 extension DashboardPage {
     /// The JavaScript that updates the page from server-sent events, in English or Korean.
-    static let script = "const dictionary = \(KoreanPageTexts.json);\n" + code
+    static let script = "const dictionary = \(KoreanHTMLTranslations.json);\n" + code
 
     private static let code = #"""
         'use strict';

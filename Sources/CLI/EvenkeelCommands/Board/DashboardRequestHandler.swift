@@ -14,7 +14,7 @@ struct DashboardRequestHandler: Sendable {
     /// Returns the run's HTML report. Nil until the run has ended.
     private let report: @Sendable () async throws -> String?
     private let time: any WallClock
-    private let openStreams = ServerSentEventStreamTracker()
+    private let openStreams = EventStreamTracker()
     /// A secret that is part of the URL. It protects the dashboard, because other users of the same computer can reach
     /// the port too.
     private let secret: String
@@ -39,7 +39,7 @@ struct DashboardRequestHandler: Sendable {
 
     // MARK: Requests
 
-    func respond(to request: PageRequest) async -> PageResponse {
+    func respond(to request: HTTPPageRequest) async -> HTTPPageResponse {
         guard request.path.hasPrefix(path) else {
             return .plain("404 Not Found", "open the whole link that the program has printed: it ends in a secret\n")
         }
@@ -48,7 +48,8 @@ struct DashboardRequestHandler: Sendable {
             case "": page(try await report() ?? DashboardPage.text, "text/html; charset=utf-8")
             case "board.js": page(DashboardPage.script, "text/javascript; charset=utf-8")
             case "status": page(try await status(), "application/json")
-            case "events": PageResponse(type: "text/event-stream", fields: Self.headers) { try await streamEvents($0) }
+            case "events":
+                HTTPPageResponse(type: "text/event-stream", fields: Self.headers) { try await streamEvents($0) }
             default: .plain("404 Not Found", "there is nothing here\n")
             }
         } catch {
@@ -56,8 +57,8 @@ struct DashboardRequestHandler: Sendable {
         }
     }
 
-    private func page(_ text: String, _ type: String) -> PageResponse {
-        PageResponse(text, type: type, fields: Self.headers)
+    private func page(_ text: String, _ type: String) -> HTTPPageResponse {
+        HTTPPageResponse(text, type: type, fields: Self.headers)
     }
 
     private static let headers = [
@@ -69,7 +70,7 @@ struct DashboardRequestHandler: Sendable {
     // MARK: Events
 
     /// Streams updates until the run ends, and then sends its report.
-    private func streamEvents(_ write: PageResponse.Write) async throws {
+    private func streamEvents(_ write: HTTPPageResponse.Write) async throws {
         openStreams.add(1)
         defer { openStreams.add(-1) }
         // The delay in milliseconds before a browser reconnects.
@@ -112,7 +113,7 @@ struct DashboardRequestHandler: Sendable {
 }
 
 /// Counts the open event streams, and signals them to end.
-private final class ServerSentEventStreamTracker: Sendable {
+private final class EventStreamTracker: Sendable {
     private let state = Mutex((count: 0, areLeaving: false))
 
     var count: Int { state.withLock(\.count) }

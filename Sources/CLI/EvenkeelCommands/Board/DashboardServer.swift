@@ -16,7 +16,7 @@ struct DashboardServer: Sendable {
     ///   taken.
     static func open(_ reader: DashboardJournalReader, at address: String?) async throws -> DashboardServer {
         let server = try server(at: address)
-        let site = DashboardRequestHandler(
+        let handler = DashboardRequestHandler(
             secret: secret(),
             time: MonotonicWallClock(),
             currentState: { try await reader.state() },
@@ -28,7 +28,7 @@ struct DashboardServer: Sendable {
         // A browser cannot open a wildcard address, so the link uses the host name.
         let name = ["0.0.0.0", "::"].contains(server.host) ? ProcessInfo.processInfo.hostName : server.host
         let host = name.contains(":") ? "[\(name)]" : name
-        return DashboardServer(routes: site, listener: listener, link: "http://\(host):\(port)\(site.path)")
+        return DashboardServer(routes: handler, listener: listener, link: "http://\(host):\(port)\(handler.path)")
     }
 
     private static func server(at address: String?) throws -> ReadOnlyHTTPServer {

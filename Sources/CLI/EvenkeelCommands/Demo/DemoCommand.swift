@@ -71,7 +71,7 @@ struct DemoCommand: AsyncParsableCommand {
                 defer { group.cancelAll() }
                 group.addTask { try await server.run() }
                 group.addTask { try await sshd.run() }
-                group.addTask { try await DemoKubeletVersionReporter(server: server, folder: folder).run() }
+                group.addTask { try await DemoKubelet(server: server, folder: folder).run() }
                 group.addTask { try await Self.throwOnSignal(keeping: record) }
                 try folder.write(try await server.kubeconfig(), to: "kubeconfig")
                 try folder.writeSettings(port: sshd.port)
@@ -138,8 +138,8 @@ struct DemoWalkthrough: Sendable {
     private func step(_ arguments: [String], into file: String? = nil) async throws {
         if file == nil { Console.printNote("$ \(ShellCommandText.command(arguments))") }
         let output = file.map(folder.path)
-        let words = LogDestination.childArguments + arguments
-        let succeeded = try await DemoSubprocess.evenkeel(words, in: folder.root, output: output)
+        let allArguments = LogDestination.childArguments + arguments
+        let succeeded = try await DemoSubprocess.evenkeel(allArguments, in: folder.root, output: output)
         if !succeeded { throw CommandError("the demo ended early: evenkeel \(arguments[0]) failed") }
     }
 }

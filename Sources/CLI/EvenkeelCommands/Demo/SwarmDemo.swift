@@ -8,12 +8,12 @@ struct SwarmDemo {
 
     func run() async throws {
         let path = (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":").map(String.init)
-        if let obstacle = LocalSwarmLab.obstacle(user: geteuid(), path: path + ["/usr/sbin", "/sbin"]) {
+        if let obstacle = LocalSwarmCluster.obstacle(user: geteuid(), path: path + ["/usr/sbin", "/sbin"]) {
             throw CommandError("no swarm can run here: \(obstacle)")
         }
         let folder = try DemoFolder()
         defer { folder.remove() }
-        try LocalSwarmLab.write(to: folder.root)
+        try LocalSwarmCluster.write(to: folder.root)
         let tour = [folder.path("tour.sh"), DemoSubprocess.executablePath] + runOptions
         try await withThrowingTaskGroup(of: Void.self) { group in
             defer { group.cancelAll() }

@@ -6,7 +6,7 @@ import Planning
 /// Checks what must change before the cluster can be upgraded.
 extension ClusterDiagnosis {
     /// How ready a cluster is for a release of Kubernetes.
-    struct ReleaseReadiness: Encodable, Hashable {
+    struct UpgradeReadiness: Encodable, Hashable {
         /// The minor version, such as `1.36`.
         var version: String
         /// The number of changes that are needed before the upgrade.
@@ -28,7 +28,7 @@ extension ClusterDiagnosis {
     mutating func checkNextReleases(_ cluster: Cluster, _ report: HealthReport, waivers: [Waiver]) {
         guard system == "Kubernetes", let server = cluster.currentVersion, server.major == 1 else { return }
         let servers = cluster.controlPlane.servers.keys.sorted()
-        let check = ReleaseCheck(cluster, servers: Set(servers))
+        let check = ReleaseCompatibilityCheck(cluster, servers: Set(servers))
         let addOns = AddOnCheck(cluster, isManaged: servers.isEmpty)
         let isAllRead =
             report.skippedChecks.isEmpty && cluster.missedChecks.isEmpty && cluster.upgradeCheckData.unreadParts.isEmpty
@@ -36,14 +36,14 @@ extension ClusterDiagnosis {
         for minor in (server.minor + 1)...(server.minor + Self.minorsToCheck) {
             let isNext = minor == server.minor + 1
             var missing = report.deprecated.count { Version($0.removedIn)?.minor == minor }
-            if isNext, EmulationFlags(in: cluster) != nil { missing += 1 }
+            if isNext, EmulatedVersionFlags(in: cluster) != nil { missing += 1 }
             // A problem with an API object belongs to no single node. Attribute it to the API server nodes, whose
             // upgrade it would block.
             var found = check.objectIssues(from: minor - 1, kubelets: minor - 1, to: minor)
-                .map { UpgradeIssueWithNodes(concern: $0, nodes: servers) }
+                .map { UpgradeFinding(concern: $0, nodes: servers) }
             for node in cluster.nodes where !node.isVirtual {
                 found += check.issues(of: node, from: minor - 1, to: minor).map {
-                    UpgradeIssueWithNodes(concern: $0, nodes: [node.name])
+                    UpgradeFinding(concern: $0, nodes: [node.name])
                 }
             }
             let oldAddOns = addOns.tooOld(for: minor)
@@ -64,18 +64,18 @@ extension ClusterDiagnosis {
             for entry in entries.sorted(by: { $0.message < $1.message }) {
                 add(entry.check, entry.severity, entry.subject, entry.message, entry.fix)
             }
-            let beyondTable = ReleaseTable.kubernetes.missedCheck(for: minor)
+            let beyondTable = ReleaseChangeTable.kubernetes.missedCheck(for: minor)
             let missed = addOns.missedChecks(for: minor) + [beyondTable].compactMap(\.self)
             if isNext { for check in missed { add(check) } }
             let isFullyChecked = isAllRead && missed.isEmpty
-            nextReleases.append(ReleaseReadiness(version: "1.\(minor)", missing: missing, fullyChecked: isFullyChecked))
+            nextReleases.append(UpgradeReadiness(version: "1.\(minor)", missing: missing, fullyChecked: isFullyChecked))
         }
         notes.append(addOns.summary)
         notes.append(readinessText)
     }
 
     /// A problem for an upgrade, and the nodes whose upgrade it would block.
-    private struct UpgradeIssueWithNodes {
+    private struct UpgradeFinding {
         var concern: UpgradeIssue
         var nodes: [String]
 
@@ -89,8 +89,8 @@ extension ClusterDiagnosis {
     /// - Parameter concernsOfFact: one or more upgrade problems that are caused by the same change in a Kubernetes
     ///   release.
     private static func entry(
-        for concernsOfFact: [UpgradeIssueWithNodes],
-        _ check: ReleaseCheck,
+        for concernsOfFact: [UpgradeFinding],
+        _ check: ReleaseCompatibilityCheck,
         minor: Int,
         isObstacle: Bool
     ) -> Entry {
@@ -118,10 +118,10 @@ extension ClusterDiagnosis {
     /// that a rollback is possible. After any other upgrade, the flag silently keeps the cluster at the old minor
     /// version.
     mutating func checkEmulatedVersion(_ cluster: Cluster) {
-        guard let flags = EmulationFlags(in: cluster) else { return }
+        guard let flags = EmulatedVersionFlags(in: cluster) else { return }
         guard let emulated = cluster.emulatedVersion else {
             let message = "\(flags.summary): after the next upgrade it would still behave as \(flags.version)"
-            return add("emulated-version", .warning, "", message, EmulationFlags.removalFix)
+            return add("emulated-version", .warning, "", message, EmulatedVersionFlags.removalFix)
         }
         let newer = cluster.nodes.filter { !$0.isVirtual && $0.kubeletVersion?.hasLaterMinor(than: emulated) == true }
         let skew =
@@ -132,7 +132,7 @@ extension ClusterDiagnosis {
             "",
             "\(flags.summary): it behaves as \(emulated)\(skew)",
             "if a trial is open, end it with `evenkeel run --finish-upgrade` or `evenkeel run --rollback`; otherwise "
-                + EmulationFlags.removalFix
+                + EmulatedVersionFlags.removalFix
         )
     }
 

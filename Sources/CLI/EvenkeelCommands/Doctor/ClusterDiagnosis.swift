@@ -25,7 +25,7 @@ struct ClusterDiagnosis: Encodable {
     /// Summary lines about additional checks, such as those over SSH.
     var notes: [String] = []
     /// The readiness for the next Kubernetes releases. Empty for other orchestrators.
-    var nextReleases: [ReleaseReadiness] = []
+    var nextReleases: [UpgradeReadiness] = []
     private(set) var findings: [Entry] = []
     /// The orchestrator's wording, such as "pod" or "task".
     private let terms: OrchestratorWording
@@ -87,7 +87,7 @@ struct ClusterDiagnosis: Encodable {
         findings.append(Entry(check: check, severity: severity, subject: subject, message: message, fix: fix))
     }
 
-    mutating func add(_ missed: CheckSkippedForMissingData) {
+    mutating func add(_ missed: SkippedUpgradeCheck) {
         add("not-looked-at", .warning, "", "\(missed.message)", "\(missed.fix)")
     }
 

@@ -30,13 +30,13 @@ struct DoctorCommand: AsyncParsableCommand {
     @Flag(help: "Log in to the nodes too: disks, clocks, certificates, etcd.")
     var ssh = false
 
-    @OptionGroup(title: "Cluster") var site: ClusterOptions
+    @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let settings = try site.settings()
-            let waivers = try MaintenancePolicy(settings.policy, file: site.file).waivers
-            var (cluster, system, report) = try await site.withBackend(settings) { backend in
+            let settings = try clusterOptions.settings()
+            let waivers = try MaintenancePolicy(settings.policy, file: clusterOptions.file).waivers
+            var (cluster, system, report) = try await clusterOptions.withBackend(settings) { backend in
                 var cluster = try await backend.snapshot()
                 let report = try await backend.health?.healthReport() ?? HealthReport(of: cluster)
                 if let found = try await backend.health?.configuration() { cluster.upgradeCheckData.merge(found) }
@@ -74,7 +74,7 @@ struct DoctorCommand: AsyncParsableCommand {
 
     private func machines(of cluster: Cluster, _ settings: Settings) async throws -> MachineHealthReport {
         try await MachineHealthReport.read(
-            try SSHAccessResolver(settings, site).parallelRunner(cluster.nodes),
+            try SSHAccessResolver(settings, clusterOptions).parallelRunner(cluster.nodes),
             of: cluster
         )
     }

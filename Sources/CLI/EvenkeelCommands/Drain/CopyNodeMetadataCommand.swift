@@ -23,12 +23,12 @@ struct CopyNodeMetadataCommand: AsyncParsableCommand {
 
     @OptionGroup var change: DryRunOptions
 
-    @OptionGroup(title: "Cluster") var site: ClusterOptions
+    @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            try await site.withBackend(try site.settings()) { backend in
-                let result = try await ReplacementNodeMetadataCopier(backend, dryRun: change.dryRun).copyMetadata(
+            try await clusterOptions.withBackend(try clusterOptions.settings()) { backend in
+                let result = try await NodeMetadataCopier(backend, dryRun: change.dryRun).copyMetadata(
                     from: from ?? node,
                     to: node
                 )

@@ -27,12 +27,12 @@ struct CordonCommand: AsyncParsableCommand {
 
     @OptionGroup var change: DryRunOptions
 
-    @OptionGroup(title: "Cluster") var site: ClusterOptions
+    @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let settings = try site.settings()
-            try await site.withBackend(settings) { backend in
+            let settings = try clusterOptions.settings()
+            try await clusterOptions.withBackend(settings) { backend in
                 let states = try await ManualCordon(backend, dryRun: change.dryRun).cordon(nodes)
                 if !change.dryRun { await states.recordCordons(on: backend, settings, state: state) }
                 try Console.printResult(states, as: change.output, text: states.text)
@@ -75,7 +75,7 @@ struct UncordonCommand: AsyncParsableCommand {
 
     @OptionGroup var change: DryRunOptions
 
-    @OptionGroup(title: "Cluster") var site: ClusterOptions
+    @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     /// Only nodes that this run or user has cordoned are uncordoned. Nil selects nodes that were cordoned without
     /// Evenkeel; the user writes `none` for that, or the older `nobody`.
@@ -83,9 +83,9 @@ struct UncordonCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let settings = try site.settings()
-            try await site.withBackend(settings) { backend in
-                let steps = tryOrLog { try SSHAccessResolver(settings, site) }.map {
+            let settings = try clusterOptions.settings()
+            try await clusterOptions.withBackend(settings) { backend in
+                let steps = tryOrLog { try SSHAccessResolver(settings, clusterOptions) }.map {
                     RunningStepCheck($0, become: settings.ssh.become, sudoPassword: nil)
                 }
                 let manualCordon = ManualCordon(backend, dryRun: change.dryRun, steps: steps)

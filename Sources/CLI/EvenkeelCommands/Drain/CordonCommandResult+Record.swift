@@ -14,7 +14,7 @@ extension CordonCommandResult {
     /// - Parameter state: the state folder that the user has named, if any.
     func recordCordons(on backend: any ClusterBackend, _ settings: Settings, state: String?) async {
         do {
-            let name = await ClusterName(of: backend, settings)
+            let name = await ClusterIdentity(of: backend, settings)
             let journal = try SQLiteJournal.open(drains: state, of: name)
             let now = MonotonicWallClock().now
             for node in nodes where node.changed {
@@ -24,7 +24,7 @@ extension CordonCommandResult {
                     createdAt: now,
                     waves: [],
                     findings: [],
-                    bounds: PlanCostLowerBounds(waves: 0, rounds: 0, evictions: 0)
+                    bounds: MinimumPlanCost(waves: 0, rounds: 0, evictions: 0)
                 )
                 let record = try RunRecord(
                     drainOf: node.node,
@@ -50,7 +50,7 @@ extension CordonCommandResult {
     ///   - state: the state folder that the user has named, if any.
     func recordUncordons(in run: String, on backend: any ClusterBackend, _ settings: Settings, state: String?) async {
         do {
-            let file = try StateFolder.file(state: state, cluster: await ClusterName(of: backend, settings))
+            let file = try StateFolder.file(state: state, cluster: await ClusterIdentity(of: backend, settings))
             let back = nodes.filter { $0.isStillCordoned != true && $0.isBusy != true }.map(\.node)
             try await ManualDrainRecords.recordUncordon(of: back, at: MonotonicWallClock().now, beside: file)
             guard FileManager.default.fileExists(atPath: file) else { return }

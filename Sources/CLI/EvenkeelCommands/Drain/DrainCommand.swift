@@ -41,7 +41,7 @@ struct DrainCommand: AsyncParsableCommand {
 
     @OptionGroup var options: DrainOptions
 
-    @OptionGroup(title: "Powered-off node") var off: PoweredOffOptions
+    @OptionGroup(title: "Powered-off node") var off: PoweredOffNodeOptions
 
     @Flag(help: "Delete the Node object at the end, if the powered-off machine will not return.")
     var deleteNode = false
@@ -63,7 +63,7 @@ struct DrainCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
 
-    @OptionGroup(title: "Cluster") var site: ClusterOptions
+    @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     func validate() throws {
         if deleteNode, !off.isRequested {
@@ -79,26 +79,30 @@ struct DrainCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let settings = try site.settings()
+            let settings = try clusterOptions.settings()
             if snapshot.cluster.isEmpty {
-                let usedOptions = options.allowed.flags.systemOptions + off.systemOptions + site.systemOptions
-                try site.requireEffect(of: usedOptions, settings)
+                let usedOptions = options.allowed.flags.systemOptions + off.systemOptions + clusterOptions.systemOptions
+                try clusterOptions.requireEffect(of: usedOptions, settings)
             }
             if off.isRequested { return try await drainPoweredOffNode(settings) }
-            let policy = try options.policy(over: settings.policy, file: site.file, at: MonotonicWallClock().now)
+            let policy = try options.policy(
+                over: settings.policy,
+                file: clusterOptions.file,
+                at: MonotonicWallClock().now
+            )
             let drain = ManualDrain(of: node, policy, settings.timeouts, timeout: options.timeout)
             if dryRun {
-                let forecast = try drain.forecast(on: try await snapshot.read(settings, at: site).cluster)
+                let forecast = try drain.forecast(on: try await snapshot.read(settings, at: clusterOptions).cluster)
                 try Console.printResult(forecast, as: output, text: forecast.text)
                 if forecast.isBlocked { throw ExitCode(ExitStatus.nothingPlanned.rawValue) }
                 return
             }
-            let outcome = try await site.withBackend(settings) { backend in
+            let outcome = try await clusterOptions.withBackend(settings) { backend in
                 try await drain.run(on: backend, settings, state: state, verbosity.level)
             }
             switch outcome {
             case .drained(let result):
-                let uncordonCommand = ShellCommandText.command(["uncordon", node] + site.arguments)
+                let uncordonCommand = ShellCommandText.command(["uncordon", node] + clusterOptions.arguments)
                 try Console.printResult(result, as: output, text: result.text(uncordonCommand))
             case .blocked(let forecast):
                 try Console.printResult(forecast, as: output, text: forecast.text)
@@ -109,9 +113,9 @@ struct DrainCommand: AsyncParsableCommand {
 
     /// Drains a node whose machine is powered off.
     private func drainPoweredOffNode(_ settings: Settings) async throws {
-        let access = try SSHAccessResolver(settings, site)
-        let drain = ManualPoweredOffDrain(of: node, off.proof, deletesNode: deleteNode, access)
-        try await site.withBackend(settings) { backend in
+        let access = try SSHAccessResolver(settings, clusterOptions)
+        let drain = ManualDeadNodeDrain(of: node, off.proof, deletesNode: deleteNode, access)
+        try await clusterOptions.withBackend(settings) { backend in
             if dryRun { return Console.printResult(try await drain.forecast(on: backend)) }
             let limit = options.timeout ?? settings.timeouts.drain
             let result = try await drain.run(on: backend, settings, state: state, limit: limit)

@@ -12,7 +12,7 @@ struct DrainOptions: ParsableArguments {
     )
     var timeout: Duration?
 
-    @OptionGroup var allowed: PolicyOptions<DrainFlagScope>
+    @OptionGroup var allowed: PolicyOptions<DrainCommandFlagSet>
 
     /// Returns the policy for a manual drain. The limits on how many nodes may be down at once are not applied, because
     /// the user has chosen this node explicitly.
@@ -29,7 +29,7 @@ struct DrainOptions: ParsableArguments {
     }
 
     @Sendable private static func duration(_ text: String) throws -> Duration {
-        guard let duration = DurationText.parse(Substring(text)), duration > .zero else {
+        guard let duration = DurationSyntax.parse(Substring(text)), duration > .zero else {
             throw InvalidOptionValueError("write it as 90s, 10m or 1h30m, up to 8760h")
         }
         return duration

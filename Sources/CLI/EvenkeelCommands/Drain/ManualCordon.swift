@@ -69,7 +69,7 @@ struct ManualCordon {
     }
 
     private func cordon(_ name: String, _ node: Node?) async throws -> NodeCordonResult {
-        if node?.unschedulable == true { return state(name, CordonOutcome.foreign(owner: node?.cordonOwner)) }
+        if node?.unschedulable == true { return state(name, CordonOutcome.cordonedByOther(owner: node?.cordonOwner)) }
         if dryRun {
             return NodeCordonResult(node: name, changed: false, outcome: "would be cordoned for \(CurrentUser.name)")
         }
@@ -81,7 +81,7 @@ struct ManualCordon {
         case .cordoned: NodeCordonResult(node: name, changed: true, outcome: "cordoned for \(CurrentUser.name)")
         case .alreadyOurs:
             NodeCordonResult(node: name, changed: false, outcome: "was cordoned by \(CurrentUser.name) already")
-        case .foreign(let owner):
+        case .cordonedByOther(let owner):
             NodeCordonResult(node: name, changed: false, outcome: "was cordoned by \(owner ?? "somebody else") already")
         case .gone: NodeCordonResult(node: name, changed: false, outcome: "is no longer in the cluster")
         }
@@ -140,7 +140,7 @@ struct ManualCordon {
     private func previewUncordon(_ name: String, _ node: Node?, of wanted: String?) -> NodeCordonResult {
         let isCordoned = node?.unschedulable == true
         if isCordoned, node?.cordonOwner != wanted {
-            return state(name, UncordonOutcome.foreign(owner: node?.cordonOwner))
+            return state(name, UncordonOutcome.cordonedByOther(owner: node?.cordonOwner))
         }
         var result = state(name, UncordonOutcome.nothingToDo)
         if isCordoned { result.outcome = "would be uncordoned" }
@@ -185,7 +185,7 @@ struct ManualCordon {
         switch outcome {
         case .uncordoned: NodeCordonResult(node: name, changed: true, outcome: "uncordoned")
         case .nothingToDo: NodeCordonResult(node: name, changed: false, outcome: "was not cordoned")
-        case .foreign(let owner):
+        case .cordonedByOther(let owner):
             NodeCordonResult(
                 node: name,
                 changed: false,

@@ -62,7 +62,7 @@ struct ManualDrain: Sendable {
         if plan.obstacles.contains(where: { !$0.rule.isTemporary }) {
             return .blocked(DrainForecast(plan, for: node, in: cluster))
         }
-        let name = await ClusterName(of: backend, settings)
+        let name = await ClusterIdentity(of: backend, settings)
         let journal = try SQLiteJournal.open(drains: state, of: name)
         let record = try RunRecord(
             drainOf: node,
@@ -129,7 +129,7 @@ extension SQLiteJournal {
     /// Opens the journal of manual drains.
     ///
     /// - Parameter state: the state folder that the user has named, if any.
-    static func open(drains state: String?, of cluster: ClusterName) throws -> SQLiteJournal {
+    static func open(drains state: String?, of cluster: ClusterIdentity) throws -> SQLiteJournal {
         let file = try StateFolder.drains(state: state, cluster: cluster)
         let journal = try SQLiteJournal.open(path: file)
         try StateFolder.claim(file, for: cluster.identity)

@@ -9,14 +9,14 @@ import Support
 /// Checks whether a playbook step is still executing on a node. Used before the node is uncordoned.
 struct RunningStepCheck: Sendable {
     private let access: SSHAccessResolver
-    private let become: SSHSettings.Become
+    private let become: SSHSettings.PrivilegeEscalation
     private let sudoPassword: String?
 
     /// The timeout for the check over SSH. An unreachable node must not prevent the uncordon.
     private static let timeout: Duration = .seconds(10)
 
     /// - Parameter sudoPassword: nil if sudo needs no password.
-    init(_ access: SSHAccessResolver, become: SSHSettings.Become, sudoPassword: String?) {
+    init(_ access: SSHAccessResolver, become: SSHSettings.PrivilegeEscalation, sudoPassword: String?) {
         (self.access, self.become, self.sudoPassword) = (access, become, sudoPassword)
     }
 

@@ -21,7 +21,7 @@ struct ExecCommand: AsyncParsableCommand {
 
     @OptionGroup var hosts: HostSelectionOptions
 
-    @OptionGroup(title: "Cluster") var site: ClusterOptions
+    @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     @Option(
         help: "A file that the command reads on each machine; - for standard input. By default it reads nothing.",
@@ -44,14 +44,14 @@ struct ExecCommand: AsyncParsableCommand {
                 )
             }
             let input = try input()
-            let fleet = try await hosts.fleet(site)
+            let runner = try await hosts.parallelRunner(clusterOptions)
             // As with `ssh`, the arguments are joined and passed to the user's shell on the node.
             let text = command.joined(separator: " ")
             let isText = output == .text
-            let outcomes = try await fleet.eachWithProgress { machine in
+            let outcomes = try await runner.eachWithProgress { machine in
                 if isText { Self.show(NodeCommandResult(machine)) }
             } _: { shell, target in
-                try await shell.run(text, standardInput: input, on: target, timeout: fleet.timeout)
+                try await shell.run(text, standardInput: input, on: target, timeout: runner.timeout)
             }
             let lines = outcomes.map(NodeCommandResult.init)
             if !isText { Console.printResult(try Console.json(lines)) }

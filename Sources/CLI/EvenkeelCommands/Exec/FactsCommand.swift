@@ -14,16 +14,16 @@ struct FactsCommand: AsyncParsableCommand {
 
     @OptionGroup var hosts: HostSelectionOptions
 
-    @OptionGroup(title: "Cluster") var site: ClusterOptions
+    @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     @Option(help: "text or json.")
     var output: OutputFormat = .text
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let fleet = try await hosts.fleet(site)
-            let outcomes = try await fleet.eachWithProgress { shell, target in
-                try await shell.facts(of: target, timeout: fleet.timeout)
+            let runner = try await hosts.parallelRunner(clusterOptions)
+            let outcomes = try await runner.eachWithProgress { shell, target in
+                try await shell.facts(of: target, timeout: runner.timeout)
             }
             let lines = outcomes.map(MachineFacts.init)
             switch output {

@@ -33,19 +33,19 @@ struct HostSelectionOptions: ParsableArguments {
         }
     }
 
-    func fleet(_ site: ClusterOptions) async throws -> ParallelNodeRunner {
+    func parallelRunner(_ clusterOptions: ClusterOptions) async throws -> ParallelNodeRunner {
         guard (1...10_000).contains(parallel) else {
             throw CommandError("--parallel \(parallel): is out of range: 1 to 10000", code: .usage)
         }
-        guard let limit = DurationText.parse(timeout), limit > .zero else {
+        guard let limit = DurationSyntax.parse(timeout), limit > .zero else {
             throw CommandError(
                 "--timeout \(timeout): is not a duration: write it as 90s or 5m, up to 8760h",
                 code: .usage
             )
         }
-        let settings = try site.settings()
-        var access = try SSHAccessResolver(settings, site)
-        let targets = try await nodes(site, settings, &access)
+        let settings = try clusterOptions.settings()
+        var access = try SSHAccessResolver(settings, clusterOptions)
+        let targets = try await nodes(clusterOptions, settings, &access)
         guard !targets.isEmpty else { throw CommandError("no machine is selected: nothing to do") }
         var options = try await access.options()
         options.maxConcurrentLogins = parallel
@@ -61,7 +61,7 @@ struct HostSelectionOptions: ParsableArguments {
     // MARK: Machines
 
     private func nodes(
-        _ site: ClusterOptions,
+        _ clusterOptions: ClusterOptions,
         _ settings: Settings,
         _ access: inout SSHAccessResolver
     ) async throws -> [NodeSSHTarget] {
@@ -74,7 +74,7 @@ struct HostSelectionOptions: ParsableArguments {
             }
             wanted = parsed
         }
-        let cluster = try await site.withBackend(settings, access: access) { try await $0.snapshot() }
+        let cluster = try await clusterOptions.withBackend(settings, access: access) { try await $0.snapshot() }
         return cluster.nodes.filter { wanted.matches($0.labels) }.map { node in
             access.target(node.name, labels: node.labels, address: node.address)
         }

@@ -19,13 +19,13 @@ struct SSHLoginTestResult: Sendable {
         _ nodes: [Node],
         _ access: SSHAccessResolver,
         user: String?,
-        become: SSHSettings.Become
+        become: SSHSettings.PrivilegeEscalation
     ) async throws -> SSHLoginTestResult {
-        var fleet = try await access.parallelRunner(nodes)
-        fleet.options.usesSudo = become == .sudo
+        var runner = try await access.parallelRunner(nodes)
+        runner.options.usesSudo = become == .sudo
         // Do not retry: a node that does not answer is only reported.
-        fleet.options.retry.maxAttempts = 1
-        let outcomes = try await fleet.eachWithProgress { shell, target in
+        runner.options.retry.maxAttempts = 1
+        let outcomes = try await runner.eachWithProgress { shell, target in
             try await shell.checkConnection(target)
             return try await shell.checkRootAccess(target)
         }

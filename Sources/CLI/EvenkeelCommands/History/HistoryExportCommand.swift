@@ -31,7 +31,7 @@ struct HistoryExportCommand: AsyncParsableCommand {
             let file = try StateFolder.existing(state: state, cluster: clusterName)
             let journal =
                 FileManager.default.fileExists(atPath: file) ? try SQLiteJournal.openForReading(path: file) : nil
-            let observations = try ObservationDatabase.openForReading(path: ObservationDatabase.path(beside: file))
+            let observations = try HealthDatabase.openForReading(path: HealthDatabase.path(beside: file))
             if journal == nil, observations == nil {
                 throw CommandError("nothing is recorded beside \(file): name another folder with --state-dir")
             }

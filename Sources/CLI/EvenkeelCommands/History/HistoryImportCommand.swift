@@ -35,15 +35,15 @@ struct HistoryImportCommand: AsyncParsableCommand {
             else {
                 throw CommandError("\(file): there is no such file: name one that `evenkeel history export` wrote")
             }
-            let path = try StateFolder.file(state: state, cluster: ClusterName(""))
+            let path = try StateFolder.file(state: state, cluster: ClusterIdentity(""))
             var cluster: String?
-            let text = try OptionalGzip.decompressed(data)
+            let text = try GzipFileDecompressor.decompressed(data)
             // Split only at LF and CRLF, because JSON strings may contain other Unicode line separators.
             let lines = String(decoding: text, as: UTF8.self).split { $0 == "\n" || $0 == "\r\n" }.lazy.map(String.init)
             let counts = try await HistoryTransfer.import(
                 lines,
                 journal: SQLiteJournal.open(path: path),
-                observations: ObservationDatabase.open(path: ObservationDatabase.path(beside: path)),
+                observations: HealthDatabase.open(path: HealthDatabase.path(beside: path)),
                 check: { identity in
                     try StateFolder.requireIdentity(identity, of: state)
                     if let identity { cluster = identity }

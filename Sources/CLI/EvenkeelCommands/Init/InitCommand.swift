@@ -28,7 +28,7 @@ struct InitCommand: AsyncParsableCommand {
     )
     var output = "evenkeel.yaml"
 
-    @OptionGroup(title: "Cluster") var site: ClusterOptions
+    @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
@@ -38,10 +38,10 @@ struct InitCommand: AsyncParsableCommand {
                     code: .usage
                 )
             }
-            let settings = try site.settings()
+            let settings = try clusterOptions.settings()
             let progress = ProgressNotice.forTerminal(MonotonicWallClock())
             let (cluster, name, system) = try await progress.during("reading the cluster") { [self] in
-                try await site.withBackend(settings) { (try await $0.snapshot(), $0.clusterName, $0.system) }
+                try await clusterOptions.withBackend(settings) { (try await $0.snapshot(), $0.clusterName, $0.system) }
             }
             let login = try await login(to: cluster.nodes, settings)
             var draft = InitialSettingsFile(
@@ -49,9 +49,11 @@ struct InitCommand: AsyncParsableCommand {
                 nodeZones: Set(cluster.nodes.compactMap(\.zone)).sorted(),
                 timeZone: TimeZone.current.identifier
             )
-            (draft.kubeconfig, draft.context, draft.swarmManagers) = (site.kubeconfig, site.context, site.swarmVia)
-            (draft.user, draft.port, draft.identity) = (login.user, site.port, site.identity)
-            (draft.knownHosts, draft.jumps) = (site.knownHosts, site.jumps)
+            (draft.kubeconfig, draft.context, draft.swarmManagers) = (
+                clusterOptions.kubeconfig, clusterOptions.context, clusterOptions.swarmVia
+            )
+            (draft.user, draft.port, draft.identity) = (login.user, clusterOptions.port, clusterOptions.identity)
+            (draft.knownHosts, draft.jumps) = (clusterOptions.knownHosts, clusterOptions.jumps)
             try write(draft.text)
             Console.printResult(summary(of: cluster, system, login))
         }
@@ -84,12 +86,12 @@ struct InitCommand: AsyncParsableCommand {
     private func login(to nodes: [Node], _ settings: Settings) async throws -> SSHLoginTestResult {
         let first = try await SSHLoginTestResult.attempt(
             nodes,
-            try SSHAccessResolver(settings, site),
-            user: site.user,
+            try SSHAccessResolver(settings, clusterOptions),
+            user: clusterOptions.user,
             become: settings.ssh.become
         )
-        guard site.user == nil, first.problems.count == nodes.count, !nodes.isEmpty else { return first }
-        var other = site
+        guard clusterOptions.user == nil, first.problems.count == nodes.count, !nodes.isEmpty else { return first }
+        var other = clusterOptions
         other.user = "root"
         let second = try await SSHLoginTestResult.attempt(
             nodes,

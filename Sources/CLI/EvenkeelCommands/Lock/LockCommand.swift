@@ -30,11 +30,11 @@ struct LockShowCommand: AsyncParsableCommand {
     @Option(help: "text or json.")
     var output: OutputFormat = .text
 
-    @OptionGroup(title: "Cluster") var site: ClusterOptions
+    @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let lock = try await site.withBackend(try site.settings()) { try await $0.lock() }
+            let lock = try await clusterOptions.withBackend(try clusterOptions.settings()) { try await $0.lock() }
             let state = ClusterLockStatus(lock)
             try Console.printResult(state, as: output, text: state.text)
         }
@@ -58,11 +58,11 @@ struct LockBreakCommand: AsyncParsableCommand {
     @Option(help: "The holder, as `evenkeel lock show` prints it. Nothing is done if the holder has changed.")
     var holder: String
 
-    @OptionGroup(title: "Cluster") var site: ClusterOptions
+    @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let other = try await site.withBackend(try site.settings()) {
+            let other = try await clusterOptions.withBackend(try clusterOptions.settings()) {
                 try await $0.breakLock(ofHolderNamed: holder)
             }
             if let other {

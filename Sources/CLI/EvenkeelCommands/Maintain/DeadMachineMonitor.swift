@@ -6,15 +6,15 @@ import Support
 
 /// Watches the cluster for nodes whose machines are dead. Used by `evenkeel maintain` and `evenkeel agent`.
 struct DeadMachineMonitor {
-    private let site: ClusterOptions
+    private let clusterOptions: ClusterOptions
     private let live: any ScheduledMaintenanceContext
-    private let tool: SubprocessDeadMachineActions
+    private let tool: DefaultDeadMachineHandler
 
     /// The minimum time between two checks. A check happens only when the watch delivers an event.
     private static let checkInterval = Duration.seconds(30)
 
-    init(_ site: ClusterOptions, _ program: AgentCommandRunner, _ live: any ScheduledMaintenanceContext) {
-        (self.site, self.live, tool) = (site, live, SubprocessDeadMachineActions(program, live))
+    init(_ clusterOptions: ClusterOptions, _ program: AgentCommandRunner, _ live: any ScheduledMaintenanceContext) {
+        (self.clusterOptions, self.live, tool) = (clusterOptions, live, DefaultDeadMachineHandler(program, live))
     }
 
     /// Watches forever. If the settings are unreadable or the cluster is unreachable, logs the error and tries again.
@@ -32,7 +32,7 @@ struct DeadMachineMonitor {
     func check(once: Bool) async throws {
         let settings = try live.settings()
         guard settings.deadMachines != nil else { return }
-        try await site.withBackend(settings) { backend in
+        try await clusterOptions.withBackend(settings) { backend in
             var (cluster, next) = (Cluster?.none, MonotonicWallClock().now)
             for try await observation in backend.observe() {
                 switch observation {

@@ -44,21 +44,21 @@ struct MaintainCommand: AsyncParsableCommand {
 
     @OptionGroup var service: UnattendedCommandOptions
 
-    @OptionGroup(title: "Cluster") var site: ClusterOptions
+    @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     /// The interval between two notifications to the `heartbeat` hooks.
     private static let heartbeatInterval: Duration = .seconds(300)
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let settings = try site.settings()
+            let settings = try clusterOptions.settings()
             if settings.maintenance.isEmpty, settings.deadMachines == nil {
                 throw CommandError(
-                    "\(site.file): `maintenance` is missing: say what is to be done, and when",
+                    "\(clusterOptions.file): `maintenance` is missing: say what is to be done, and when",
                     code: .usage
                 )
             }
-            _ = try settings.schedule(settings.maintenance, of: site.file, from: SystemWallClock().now)
+            _ = try settings.schedule(settings.maintenance, of: clusterOptions.file, from: SystemWallClock().now)
             let server = try metricsListen.map(MetricsServer.init)
             let (tool, files) = try await tool(settings)
             if tool.hooks(for: HookSettings.Trigger.blocked.rawValue).isEmpty {
@@ -70,7 +70,7 @@ struct MaintainCommand: AsyncParsableCommand {
             var tasks: [@Sendable () async throws -> Void] = [
                 { try await maintain(with: tool) }, { try await sendHeartbeats(through: tool, health) },
             ]
-            tasks.append(DeadMachineMonitor(site, tool.program, tool.site).watch)
+            tasks.append(DeadMachineMonitor(clusterOptions, tool.program, tool.context).watch)
             if let listener { tasks.append { try await health.serve(listener) } }
             try await untilSignalled(tasks)
         }
@@ -80,34 +80,35 @@ struct MaintainCommand: AsyncParsableCommand {
     /// startup, because the hooks must still be notified of that problem.
     private func tool(
         _ settings: Settings
-    ) async throws -> (SubprocessMaintenanceActions, ScheduledMaintenanceStateFiles) {
-        let name: ClusterName
-        do { name = try await site.withBackend(settings) { await ClusterName(of: $0, settings) } } catch {
+    ) async throws -> (MaintenanceCommandRunner, MaintenanceStateFiles) {
+        let name: ClusterIdentity
+        do { name = try await clusterOptions.withBackend(settings) { await ClusterIdentity(of: $0, settings) } } catch {
             Console.printNote("evenkeel: \(error)")
-            name = ClusterName(site.localClusterName(settings) ?? "cluster")
+            name = ClusterIdentity(clusterOptions.localClusterName(settings) ?? "cluster")
         }
-        let live = LiveScheduledMaintenanceContext(
-            site,
+        let live = LiveMaintenanceContext(
+            clusterOptions,
             settings,
             cluster: name,
             state: try service.stateFolder(on: name)
         )
-        let tool = SubprocessMaintenanceActions(try service.program(on: name, at: site), live) { [file = site.file] in
+        let tool = MaintenanceCommandRunner(try service.program(on: name, at: clusterOptions), live) {
+            [file = clusterOptions.file] in
             let settings = try live.settings()
             return try settings.schedule(settings.maintenance, of: file, from: SystemWallClock().now)
         }
         return (tool, live.files)
     }
 
-    private func checkOnce(with tool: SubprocessMaintenanceActions) async throws {
-        try await DeadMachineMonitor(site, tool.program, tool.site).check(once: true)
+    private func checkOnce(with tool: MaintenanceCommandRunner) async throws {
+        try await DeadMachineMonitor(clusterOptions, tool.program, tool.context).check(once: true)
         var maintenance = MaintenanceScheduler(tool, time: SystemWallClock())
         _ = try await maintenance.reconcile()
         await sendHeartbeat(through: tool)
         if let failure = maintenance.failure { throw CommandError(failure) }
     }
 
-    private func maintain(with tool: SubprocessMaintenanceActions) async throws {
+    private func maintain(with tool: MaintenanceCommandRunner) async throws {
         var maintenance = MaintenanceScheduler(tool, time: SystemWallClock())
         var loggedOpening: Instant?
         while true {
@@ -130,7 +131,7 @@ struct MaintainCommand: AsyncParsableCommand {
     }
 
     private func sendHeartbeats(
-        through tool: SubprocessMaintenanceActions,
+        through tool: MaintenanceCommandRunner,
         _ health: MaintenanceMetricsEndpoint
     ) async throws {
         while true {
@@ -139,7 +140,7 @@ struct MaintainCommand: AsyncParsableCommand {
         }
     }
 
-    private func sendHeartbeat(through tool: SubprocessMaintenanceActions) async {
+    private func sendHeartbeat(through tool: MaintenanceCommandRunner) async {
         await tool.sendHeartbeat(of: "evenkeel maintain", at: SystemWallClock().now)
     }
 }

@@ -3,14 +3,14 @@ import Execution
 
 /// Serves Prometheus metrics and a liveness endpoint for `evenkeel maintain --metrics-listen`.
 struct MaintenanceMetricsEndpoint: Sendable {
-    private let files: ScheduledMaintenanceStateFiles
+    private let files: MaintenanceStateFiles
     private let now: @Sendable () -> Instant
 
     /// `evenkeel maintain` counts as hung if it has not checked for due maintenance for this long. The limit is long,
     /// because one check may wait for many nodes.
     private static let livenessTimeout: Duration = .seconds(3600)
 
-    init(_ files: ScheduledMaintenanceStateFiles, now: @escaping @Sendable () -> Instant) {
+    init(_ files: MaintenanceStateFiles, now: @escaping @Sendable () -> Instant) {
         (self.files, self.now) = (files, now)
     }
 

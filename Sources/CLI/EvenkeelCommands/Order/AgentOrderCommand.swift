@@ -135,4 +135,4 @@ struct AgentOrderShowCommand: AsyncParsableCommand {
     }
 }
 
-extension Order.Action: ExpressibleByArgument {}
+extension AgentOrder.Action: ExpressibleByArgument {}

@@ -42,7 +42,7 @@ struct AgentOrderMakeCommand: AsyncParsableCommand {
     var plan: String?
 
     @Option(help: "run, pause, resume, abort, check, renew, maintain or revoke.")
-    var action: Order.Action = .run
+    var action: AgentOrder.Action = .run
 
     @Option(name: .customLong("reports"), help: "The folder with the site's reports.")
     var site: String?
@@ -103,11 +103,11 @@ struct AgentOrderMakeCommand: AsyncParsableCommand {
         }
     }
 
-    private func order(at now: Instant) async throws -> Order {
+    private func order(at now: Instant) async throws -> AgentOrder {
         let (cluster, serial) = try await clusterAndSerial(at: now)
         let (start, end) = try validity(at: now)
         let source = action == .maintain ? nil : try planSource()
-        var order = Order(
+        var order = AgentOrder(
             serial: serial,
             action: action,
             cluster: cluster,
@@ -133,13 +133,13 @@ struct AgentOrderMakeCommand: AsyncParsableCommand {
         }
     }
 
-    private func standingOrder() throws -> ScheduledMaintenanceAgentOrder {
-        let standing = try ScheduledMaintenanceAgentOrder(file: try inputFile("settings.yaml"))
+    private func standingOrder() throws -> RecurringAgentOrder {
+        let standing = try RecurringAgentOrder(file: try inputFile("settings.yaml"))
         let snapshots = site.map(SiteReportFolder.snapshots(in:)) ?? []
         try standing.rejectAnonymousLabels { word in
             snapshots.contains { file in
                 Self.nodes(inSnapshot: file).flatMap(\.labels).contains {
-                    ScheduledMaintenanceAgentOrder.words(in: "\($0.key)=\($0.value)").contains(word)
+                    RecurringAgentOrder.words(in: "\($0.key)=\($0.value)").contains(word)
                 }
             }
         }
@@ -191,7 +191,7 @@ struct AgentOrderMakeCommand: AsyncParsableCommand {
     }
 
     private func validity(at now: Instant) throws -> (start: Instant?, end: Instant) {
-        guard let length = DurationText.parse(valid), length > .zero else {
+        guard let length = DurationSyntax.parse(valid), length > .zero else {
             throw CommandError("--valid-for \(valid): is not a duration: write it as 72h, up to 8760h", code: .usage)
         }
         let start = try notBefore.map { text in
@@ -209,7 +209,7 @@ struct AgentOrderMakeCommand: AsyncParsableCommand {
     /// Returns the files that the playbook uploads to the nodes, to attach them to the order for the remote site. A
     /// file that is missing on this computer is not attached, so the remote site must already have it.
     private func files(of source: LoadedPlan) throws -> [AgentOrderAttachment]? {
-        let carried = try PlanUploadFiles(of: source.plan, in: source.plan.playbook?.uploadFolder ?? ".")
+        let carried = try PlaybookFilesToUpload(of: source.plan, in: source.plan.playbook?.uploadFolder ?? ".")
         let files = try carried.paths.compactMap { path -> AgentOrderAttachment? in
             let location = carried.localPath(of: path)
             if FileManager.default.fileExists(atPath: location) { return try read(path, at: location) }
@@ -242,7 +242,7 @@ struct AgentOrderMakeCommand: AsyncParsableCommand {
     private func trialSeconds() throws -> Int? {
         guard let reportWithin else { return nil }
         if program == nil { throw CommandError("--report-within: needs --program", code: .usage) }
-        guard let length = DurationText.parse(reportWithin), length >= .seconds(1) else {
+        guard let length = DurationSyntax.parse(reportWithin), length >= .seconds(1) else {
             throw CommandError(
                 "--report-within \(reportWithin): is not a duration: write it as 10m, up to 8760h",
                 code: .usage

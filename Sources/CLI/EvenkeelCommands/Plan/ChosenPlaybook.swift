@@ -9,7 +9,7 @@ import Support
 struct ChosenPlaybook: Sendable {
     let playbook: Playbook
     /// The playbook in the form that the plan stores. Secrets are not included: they are supplied when the plan is run.
-    let attached: AttachedPlaybook
+    let attached: EmbeddedPlaybook
     private var inputs: [String: String]
 
     /// - Parameter inputs: the values of the inputs, each as `NAME=VALUE`.
@@ -18,12 +18,15 @@ struct ChosenPlaybook: Sendable {
         playbook = source.playbook
         let folder = FileManager.default.currentDirectoryPath
         let playbookFolder = URL(fileURLWithPath: file).deletingLastPathComponent().path
-        let given = playbook.locating(try PlaybookInputParser.read(inputs), beside: playbookFolder)
-        try playbook.refuseSecrets(in: given)
+        let providedInputs = playbook.resolvingPaths(
+            in: try PlaybookInputParser.read(inputs),
+            relativeTo: playbookFolder
+        )
+        try playbook.refuseSecrets(in: providedInputs)
         var open = playbook
         open.inputs.removeAll(where: \.secret)
-        self.inputs = try open.resolveInputs(given: given)
-        attached = AttachedPlaybook(file: file, in: folder, text: source.text, inputs: given)
+        self.inputs = try open.resolveInputs(provided: providedInputs)
+        attached = EmbeddedPlaybook(file: file, in: folder, text: source.text, inputs: providedInputs)
     }
 
     /// The script that checks whether a node needs maintenance.
@@ -85,7 +88,7 @@ struct ChosenPlaybook: Sendable {
     }
 }
 
-extension AttachedPlaybook {
+extension EmbeddedPlaybook {
     /// The folder against which the playbook's relative upload paths are resolved: the folder of the playbook file.
     ///
     /// The playbook is first searched where it was at the time of planning. On another computer it may be missing

@@ -48,7 +48,7 @@ extension LoadedPlan {
     static func digest(of text: String) -> String { SHA256.digest(of: text.utf8).hexadecimal }
 }
 
-extension AttachedPlaybook {
+extension EmbeddedPlaybook {
     /// The SHA-256 of the playbook's text and input values, in hexadecimal. It identifies what runs on the nodes. For a
     /// playbook without inputs and includes, it equals the SHA-256 of the playbook's file.
     var digest: String {

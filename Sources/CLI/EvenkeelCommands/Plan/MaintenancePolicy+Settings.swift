@@ -30,7 +30,7 @@ extension PolicySettings.DefaultDisruptionBudget {
 }
 
 extension PolicySettings.JobHandling {
-    fileprivate var policy: JobPolicy {
+    fileprivate var policy: JobDrainPolicy {
         switch self {
         case .evict: .evict
         case .wait(let limit): .wait(upTo: limit)

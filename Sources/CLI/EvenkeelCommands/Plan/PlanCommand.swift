@@ -56,7 +56,7 @@ struct UpgradeOptions: ParsableArguments {
     var trial = false
 }
 
-struct PlanUpgradeCommand: PlanCreatingSubcommand {
+struct PlanUpgradeCommand: PlanningSubcommand {
     static let configuration = CommandConfiguration(
         commandName: "upgrade",
         abstract: "Plans a Kubernetes upgrade of all nodes, control plane first.",
@@ -82,24 +82,24 @@ struct PlanUpgradeCommand: PlanCreatingSubcommand {
 
     @OptionGroup(title: "Nodes") var selection: NodeSelectionOptions
 
-    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanFlagScope>
+    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanCommandFlagSet>
 
     @OptionGroup(title: "Output") var detail: PlanOutputOptions
 
-    @OptionGroup(title: "Skip nodes that are up to date") var need: SkipUpToDateNodesOptions
+    @OptionGroup(title: "Skip nodes that are up to date") var need: NodeSkippingOptions
 
     @OptionGroup(title: "Root on the nodes") var sudo: SudoOptions
 
     @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
 
-    @OptionGroup(title: "Cluster") var site: ClusterOptions
+    @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
             guard let version = Version(upgrade.target) else {
                 throw CommandError("--to \(upgrade.target): is not a version: write it as 1.36.2", code: .usage)
             }
-            let stops = try IntermediateVersions(upgrade.stops, before: version)
+            let stops = try IntermediateUpgradeVersions(upgrade.stops, before: version)
             if upgrade.trial { return try await planTrial(of: version) }
             try await plan(named: selection.skip.map { ("--skip", $0) }, selection: selection) {
                 var request = try selection.planRequest(.upgrade(to: version), $0)
@@ -107,7 +107,7 @@ struct PlanUpgradeCommand: PlanCreatingSubcommand {
                 request.skipsMinors = upgrade.skipMinors
                 return request
             } refine: {
-                let notes = [stops.note(on: $0, in: $1), IntermediateVersions.noteOnWorkers(of: $0, in: $1)]
+                let notes = [stops.note(on: $0, in: $1), IntermediateUpgradeVersions.noteOnWorkers(of: $0, in: $1)]
                 for note in notes.compactMap(\.self) { Console.printNote("evenkeel: \(note)") }
             }
         }
@@ -123,12 +123,12 @@ struct PlanUpgradeCommand: PlanCreatingSubcommand {
         try await plan(
             named: [],
             { PlanRequest(purpose: .maintenance, skippedNodes: $0.policy.skip) },
-            refine: { request, cluster in try EmulatedVersionUpgrade(to: version, on: cluster).apply(to: &request) }
+            refine: { request, cluster in try TrialUpgrade(to: version, on: cluster).apply(to: &request) }
         )
     }
 }
 
-struct PlanMaintenance: PlanCreatingSubcommand {
+struct PlanMaintenance: PlanningSubcommand {
     static let configuration = CommandConfiguration(
         commandName: "maintenance",
         abstract: "Plans to take every node, or a selection, out of service once: for a patch, a reboot, a repair.",
@@ -148,17 +148,17 @@ struct PlanMaintenance: PlanCreatingSubcommand {
 
     @OptionGroup(title: "Nodes") var selection: NodeSelectionOptions
 
-    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanFlagScope>
+    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanCommandFlagSet>
 
     @OptionGroup(title: "Output") var detail: PlanOutputOptions
 
-    @OptionGroup(title: "Skip nodes that are up to date") var need: SkipUpToDateNodesOptions
+    @OptionGroup(title: "Skip nodes that are up to date") var need: NodeSkippingOptions
 
     @OptionGroup(title: "Root on the nodes") var sudo: SudoOptions
 
     @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
 
-    @OptionGroup(title: "Cluster") var site: ClusterOptions
+    @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     /// The nodes that `evenkeel maintain` has already maintained, which the plan leaves out. Unlike nodes named with
     /// `--skip`, they need not exist any more.
@@ -177,7 +177,7 @@ struct PlanMaintenance: PlanCreatingSubcommand {
 }
 
 /// Command-line options for replacing a node: the new node, and whether to delete the old Node object.
-struct ReplacementOptions: ParsableArguments {
+struct NodeReplacementOptions: ParsableArguments {
     @Option(name: .customLong("with"), help: "The replacement node, if it has already joined the cluster.")
     var replacement: String?
 
@@ -185,7 +185,7 @@ struct ReplacementOptions: ParsableArguments {
     var deleteNode = false
 }
 
-struct PlanNodeReplacementCommand: PlanCreatingSubcommand {
+struct PlanNodeReplacementCommand: PlanningSubcommand {
     static let configuration = CommandConfiguration(
         commandName: "replace",
         abstract: "Plans to drain one node for good; a node that is not Ready may be replaced too.",
@@ -202,21 +202,21 @@ struct PlanNodeReplacementCommand: PlanCreatingSubcommand {
     @Argument(help: "The node to replace.")
     var node: String
 
-    @OptionGroup(title: "Replacement") var replacing: ReplacementOptions
+    @OptionGroup(title: "Replacement") var replacing: NodeReplacementOptions
 
     @OptionGroup(title: "Plan") var options: PlanOptions
 
-    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanFlagScope>
+    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanCommandFlagSet>
 
     @OptionGroup(title: "Output") var detail: PlanOutputOptions
 
-    @OptionGroup(title: "Skip nodes that are up to date") var need: SkipUpToDateNodesOptions
+    @OptionGroup(title: "Skip nodes that are up to date") var need: NodeSkippingOptions
 
     @OptionGroup(title: "Root on the nodes") var sudo: SudoOptions
 
     @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
 
-    @OptionGroup(title: "Cluster") var site: ClusterOptions
+    @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     func run() async throws {
         try await CommandErrorHandler.reporting {

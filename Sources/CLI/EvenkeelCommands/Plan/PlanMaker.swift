@@ -61,7 +61,7 @@ struct PlanMaker: Sendable {
             best = try await progressNotice.during("searching for the best order") { [planner] in planner.plan() }
         }
         let plan = try await progressNotice.during("proving the plan") { [planner, best] in
-            try planner.proven(best, on: cluster).recordingNodeUIDs(of: cluster)
+            try planner.verified(best, on: cluster).recordingNodeUIDs(of: cluster)
         }
         var notes = try PlanNotes(
             on: plan,

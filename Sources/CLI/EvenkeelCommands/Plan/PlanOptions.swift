@@ -80,17 +80,17 @@ struct PlanOptions: ParsableArguments {
 
 /// A command that creates a plan. Its option groups are deliberately not nested. In a debug build, ArgumentParser
 /// validates a nested group once more for each enclosing group.
-protocol PlanCreatingSubcommand: AsyncParsableCommand, Sendable {
+protocol PlanningSubcommand: AsyncParsableCommand, Sendable {
     var options: PlanOptions { get }
     var detail: PlanOutputOptions { get }
-    var need: SkipUpToDateNodesOptions { get }
+    var need: NodeSkippingOptions { get }
     var sudo: SudoOptions { get }
-    var policy: PolicyOptions<PlanFlagScope> { get }
+    var policy: PolicyOptions<PlanCommandFlagSet> { get }
     var snapshot: SnapshotOptions { get }
-    var site: ClusterOptions { get }
+    var clusterOptions: ClusterOptions { get }
 }
 
-extension PlanCreatingSubcommand {
+extension PlanningSubcommand {
     /// Reads the cluster, creates a plan from the options, verifies that the plan is safe, and prints it.
     ///
     /// - Parameters:
@@ -99,49 +99,59 @@ extension PlanCreatingSubcommand {
     func plan(
         named: [(option: String, node: String)],
         selection: NodeSelectionOptions? = nil,
-        _ campaign: (Settings) throws -> PlanRequest,
+        _ request: (Settings) throws -> PlanRequest,
         refine: (inout PlanRequest, Cluster) throws -> Void = { _, _ in }
     ) async throws {
-        let settings = try site.settings()
+        let settings = try clusterOptions.settings()
         let now = MonotonicWallClock().now
         var chosen = try options.playbook.map { try ChosenPlaybook(file: $0, inputs: options.inputs) }
         if options.ssh || need.onlyNeeded { try chosen?.readSecrets(from: settings.secrets) }
-        var campaign = try campaign(settings)
+        var request = try request(settings)
         if snapshot.cluster.isEmpty {
-            try site.requireSupport(for: campaign.purpose, settings)
-            try site.requireEffect(of: self.policy.flags.systemOptions + site.systemOptions, settings)
+            try clusterOptions.requireSupport(for: request.purpose, settings)
+            try clusterOptions.requireEffect(
+                of: self.policy.flags.systemOptions + clusterOptions.systemOptions,
+                settings
+            )
         }
-        let policy = try policy.policy(over: settings.policy, file: site.file, at: now)
-        let isUpgrade = campaign.targetVersion != nil
+        let policy = try policy.policy(over: settings.policy, file: clusterOptions.file, at: now)
+        let isUpgrade = request.targetVersion != nil
         let progress = ProgressNotice.forTerminal(MonotonicWallClock())
         var (cluster, name) = try await progress.during("reading the cluster") { [self] in
-            try await snapshot.read(settings, at: site, forUpgrade: isUpgrade)
+            try await snapshot.read(settings, at: clusterOptions, forUpgrade: isUpgrade)
         }
-        try settings.checkNodes(against: cluster, file: site.config)
-        for note in settings.notesOnObjectives(in: cluster, file: site.config) {
+        try settings.checkNodes(against: cluster, file: clusterOptions.config)
+        for note in settings.notesOnObjectives(in: cluster, file: clusterOptions.config) {
             Console.printNote("evenkeel: \(note)")
         }
         try selection?.check(against: cluster)
         for (option, node) in named + (options.explain.map { [("--explain", $0)] } ?? []) {
             try NodeNameValidator.check(node, option: option, in: cluster)
         }
-        campaign.nodeNames = try chosen?.nodes(in: cluster)
-        try refine(&campaign, cluster)
+        request.nodeNames = try chosen?.nodes(in: cluster)
+        try refine(&request, cluster)
         if options.ssh, isUpgrade {
-            cluster.upgradeCheckData.merge(try await machineEvidence(of: cluster, campaign, settings))
+            cluster.upgradeCheckData.merge(try await machineEvidence(of: cluster, request, settings))
         }
         let password = options.ssh || need.onlyNeeded ? try sudo.password(orFrom: settings.ssh.sudoPasswordFile) : nil
-        let needed = try await need.answers(of: campaign, chosen, settings, site, sudoPassword: password, in: cluster)
+        let needed = try await need.answers(
+            of: request,
+            chosen,
+            settings,
+            clusterOptions,
+            sudoPassword: password,
+            in: cluster
+        )
         if !needed.upToDate.isEmpty {
             Console.printNote("evenkeel: nothing is to be done on \(needed.upToDate.joined(separator: ", ")): skipped")
-            campaign.skippedNodes = Set(campaign.skippedNodes + needed.upToDate).sorted()
+            request.skippedNodes = Set(request.skippedNodes + needed.upToDate).sorted()
         }
-        let measured = await PastDurationLoader(state: options.state, cluster: name, playbook: chosen?.attached)
+        let measured = await DurationHistoryLoader(state: options.state, cluster: name, playbook: chosen?.attached)
             .measured()
         var maker = PlanMaker(on: cluster, settings, chosen, measured)
         maker.machineFindings = needed.unknown
         if options.ssh {
-            let access = try SSHAccessResolver(settings, site)
+            let access = try SSHAccessResolver(settings, clusterOptions)
             maker.preflight = PlanPreflight(
                 access,
                 become: settings.ssh.become,
@@ -149,7 +159,7 @@ extension PlanCreatingSubcommand {
                 asksNeeded: !need.onlyNeeded
             )
         }
-        var document = try await maker.document(of: campaign, policy, at: now, runOptions: runOptions)
+        var document = try await maker.document(of: request, policy, at: now, runOptions: runOptions)
         document.notes.upToDate = needed.upToDate.isEmpty ? nil : needed.upToDate
         try show(document, on: cluster, measured)
         if document.plan.waves.isEmpty, !document.plan.obstacles.isEmpty {
@@ -160,23 +170,25 @@ extension PlanCreatingSubcommand {
     /// Reads the configuration of the kubelets and the control plane over SSH. Unreachable machines are reported.
     private func machineEvidence(
         of cluster: Cluster,
-        _ campaign: PlanRequest,
+        _ request: PlanRequest,
         _ settings: Settings
     ) async throws -> PreUpgradeClusterFacts {
-        let fleet = try await SSHAccessResolver(settings, site).parallelRunner(cluster.nodes.filter(campaign.includes))
-        return try await PreUpgradeNodeConfigs.read(fleet).evidence
+        let runner = try await SSHAccessResolver(settings, clusterOptions).parallelRunner(
+            cluster.nodes.filter(request.includes)
+        )
+        return try await PreUpgradeNodeConfigs.read(runner).evidence
     }
 
     /// The options of this `plan` command that the user must also pass to `evenkeel run`.
     private var runOptions: [String] {
-        site.arguments + sudo.arguments + (options.state.map { ["--state-dir", $0] } ?? [])
+        clusterOptions.arguments + sudo.arguments + (options.state.map { ["--state-dir", $0] } ?? [])
     }
 
     private func show(_ document: PlanDocument, on cluster: Cluster, _ measured: MeasuredDurations) throws {
         if let save = options.save { try document.write(to: save) }
         if let explain = options.explain, let explanation = PlanExplainer(document.plan, on: cluster).explain(explain) {
             switch detail.output {
-            case .json: Console.printResult(try Console.json(ExplanationFile(explanation)))
+            case .json: Console.printResult(try Console.json(NodeExplanationDocument(explanation)))
             case .text, .markdown, .html:
                 Console.printStyled(NodeExplanationRenderer(explanation).text(TextLayoutOptions.forTerminal()))
             }

@@ -38,8 +38,8 @@ enum PlaybookInputParser {
 extension Playbook {
     /// Resolves inputs that are relative paths of files to upload. Each file is searched in the working folder first,
     /// and then in the playbook's folder.
-    func locating(_ given: [String: String], beside folder: String?) -> [String: String] {
-        resolvingUploadPaths(given) { path in
+    func resolvingPaths(in providedInputs: [String: String], relativeTo folder: String?) -> [String: String] {
+        resolvingUploadPaths(providedInputs) { path in
             let typed = "\(FileManager.default.currentDirectoryPath)/\(path)"
             guard let folder, !FileManager.default.fileExists(atPath: typed) else { return typed }
             let other = "\(folder)/\(path)"
@@ -48,8 +48,8 @@ extension Playbook {
     }
 
     /// Refuses secrets on the command line, where every user of this computer can read them.
-    func refuseSecrets(in given: [String: String]) throws {
-        guard let secret = secretInputs.first(where: { given[$0] != nil }) else { return }
+    func refuseSecrets(in providedInputs: [String: String]) throws {
+        guard let secret = secretInputs.first(where: { providedInputs[$0] != nil }) else { return }
         throw UserError(
             "--input \(secret): is a secret, and everybody on this machine can read a command line: "
                 + "give it to `evenkeel run` with --input-file, or when it asks",

@@ -4,8 +4,8 @@ import Config
 import Planning
 
 /// Command-line options for the policy. Each option overrides a key under `policy` in evenkeel.yaml.
-struct PolicyOptions<Scope: PolicyFlagScope>: ParsableArguments {
-    @OptionGroup var flags: TableDrivenPolicyFlags<Scope>
+struct PolicyOptions<Scope: PolicyFlagSet>: ParsableArguments {
+    @OptionGroup var flags: PolicyFlagParser<Scope>
 
     /// The `--waive` options, with which the user accepts findings that would block the plan. They are not in
     /// `PolicyOption.table`, because only the planner knows which findings can be accepted.

@@ -12,7 +12,7 @@ extension Settings {
         if objectives.isEmpty { return [] }
         let labels = cluster.labelsOfWorkloads
         let workloads = Set(cluster.workloads.keys).union(labels.keys)
-        return objectives.map { NamedObjective($0, labels: labels) }
+        return objectives.map { WorkloadSLO($0, labels: labels) }
             .filter { !workloads.contains(where: $0.matches) }
             .map {
                 "\(file ?? "evenkeel.yaml"): objectives: the cluster has no workload `\($0.name)`: correct the name"

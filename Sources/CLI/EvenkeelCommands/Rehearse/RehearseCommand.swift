@@ -81,7 +81,7 @@ struct RehearseCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
 
-    @OptionGroup(title: "Cluster") var site: ClusterOptions
+    @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
@@ -97,14 +97,14 @@ struct RehearseCommand: AsyncParsableCommand {
             if plan.waves.isEmpty {
                 throw CommandError("\(self.plan): has no node in it: there is nothing to simulate")
             }
-            let settings = try site.settings()
+            let settings = try clusterOptions.settings()
             let length = try windowLength(settings)
             let progress = ProgressNotice.forTerminal(MonotonicWallClock())
             let (cluster, name) = try await progress.during("reading the cluster") { [self] in
-                try await snapshot.read(settings, at: site)
+                try await snapshot.read(settings, at: clusterOptions)
             }
             try PlanSimulator.check(plan, on: cluster)
-            let measured = await PastDurationLoader(state: state, cluster: name, playbook: plan.playbook).measured()
+            let measured = await DurationHistoryLoader(state: state, cluster: name, playbook: plan.playbook).measured()
             let rehearsal = PlanSimulator(
                 plan,
                 on: cluster,
@@ -125,7 +125,7 @@ struct RehearseCommand: AsyncParsableCommand {
     /// The command-line arguments that repeat this simulation. With `--show-run` added, the command shows one of the
     /// simulated runs.
     private var command: [String] {
-        ["rehearse", plan] + snapshot.cluster.flatMap { ["--snapshot", $0] } + site.arguments
+        ["rehearse", plan] + snapshot.cluster.flatMap { ["--snapshot", $0] } + clusterOptions.arguments
             + (state.map { ["--state-dir", $0] } ?? []) + (seed == 1 ? [] : ["--seed", "\(seed)"])
             + faults.flatMap { ["--fault", $0] }
     }
@@ -164,7 +164,7 @@ struct RehearseCommand: AsyncParsableCommand {
         let report = RunReportBuilder(entry, now: end)
         if output == .text {
             let lines = RunLogFormatter(scope: .nodes)
-            var refusals = RepeatedEvictionDenialFilter()
+            var refusals = EvictionErrorDeduplicator()
             for entry in record.events where !refusals.repeats(entry.event) {
                 let time = DurationFormatter.text(.seconds(entry.at.since(record.run.startedAt).components.seconds))
                 for text in lines.shortTexts(for: entry.event) { Console.printResult("\(time)  \(text)") }
@@ -184,7 +184,7 @@ struct RehearseCommand: AsyncParsableCommand {
 
     private func windowLength(_ settings: Settings) throws -> Double? {
         guard let window else { return settings.windows.map(\.minutes).min().map { Double($0) * 60 } }
-        guard let length = DurationText.parse(window), length > .zero else {
+        guard let length = DurationSyntax.parse(window), length > .zero else {
             throw CommandError(
                 "--window \(window): is not a duration: write it as 4h or 90m, up to 8760h",
                 code: .usage

@@ -58,12 +58,12 @@ struct AvailabilityHistoryLoader: Sendable {
             ?? URL(fileURLWithPath: file)
             .deletingLastPathComponent().lastPathComponent
         let probes = try await probeRecords(
-            in: Interval(from: period.interval.start, to: end(of: period)),
+            in: TimeRange(from: period.interval.start, to: end(of: period)),
             beside: file
         )
         var history = AvailabilityHistory(cluster: name, watch: watch, probes: probes, runs: entries, now: now)
         if let journal {
-            let rest = PeriodBoundaryOutageLoader(journal: journal, file: file, window: time, now: now)
+            let rest = PartialOutageLoader(journal: journal, file: file, window: time, now: now)
             if try await rest.add(to: &entries, &watch, of: history.crossingOutages(of: time)) {
                 history = AvailabilityHistory(cluster: name, watch: watch, probes: probes, runs: entries, now: now)
             }
@@ -78,7 +78,7 @@ struct AvailabilityHistoryLoader: Sendable {
     private func addSamples(
         to entries: inout [AvailabilityHistory.RunEntry],
         _ journal: SQLiteJournal,
-        in horizon: Interval
+        in horizon: TimeRange
     ) async throws {
         for (index, entry) in entries.enumerated() where entry.samples.isEmpty {
             if entry.interval(now: now).intersection(horizon) == nil { continue }
@@ -88,7 +88,7 @@ struct AvailabilityHistoryLoader: Sendable {
 
     /// Loads the drains that users started by hand, without a plan. Reports count these drains as maintenance, like
     /// runs.
-    private func drains(beside file: String, in time: Interval) async throws -> [AvailabilityHistory.RunEntry] {
+    private func drains(beside file: String, in time: TimeRange) async throws -> [AvailabilityHistory.RunEntry] {
         let path = StateFolder.drains(beside: file)
         guard FileManager.default.fileExists(atPath: path) else { return [] }
         let journal = try SQLiteJournal.openForReading(path: path)
@@ -118,20 +118,20 @@ struct AvailabilityHistoryLoader: Sendable {
 
     private func end(of period: ReportPeriod) -> Instant { min(period.interval.end, now) }
 
-    private func horizon(of period: ReportPeriod, _ back: Duration?) -> Interval {
+    private func horizon(of period: ReportPeriod, _ back: Duration?) -> TimeRange {
         let end = end(of: period)
-        return Interval(from: min(period.interval.start, end + (.zero - (back ?? .zero))), to: end)
+        return TimeRange(from: min(period.interval.start, end + (.zero - (back ?? .zero))), to: end)
     }
 
-    private func probeRecords(in window: Interval, beside file: String) async throws -> [ProbeRecord] {
-        let path = ObservationDatabase.path(beside: file)
-        let active = try await ObservationDatabase.openForReading(path: path)?.probes(in: window) ?? []
+    private func probeRecords(in window: TimeRange, beside file: String) async throws -> [ProbeMeasurements] {
+        let path = HealthDatabase.path(beside: file)
+        let active = try await HealthDatabase.openForReading(path: path)?.probes(in: window) ?? []
         return active + (try await series.records(in: window))
     }
 
-    private func watchRecord(_ file: String, in window: Interval) async throws -> RecordedClusterHealth {
-        let path = ObservationDatabase.path(beside: file)
-        guard let observations = try ObservationDatabase.openForReading(path: path) else {
+    private func watchRecord(_ file: String, in window: TimeRange) async throws -> RecordedClusterHealth {
+        let path = HealthDatabase.path(beside: file)
+        guard let observations = try HealthDatabase.openForReading(path: path) else {
             return RecordedClusterHealth()
         }
         return try await observations.record(in: window)

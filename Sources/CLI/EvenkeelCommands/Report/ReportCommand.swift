@@ -74,7 +74,7 @@ struct ReportCommand: AsyncParsableCommand {
 
     private func showRun(at now: Instant) async throws {
         let file = try source.location.file()
-        let observationsPath = ObservationDatabase.path(beside: file)
+        let observationsPath = HealthDatabase.path(beside: file)
         if !FileManager.default.fileExists(atPath: file), FileManager.default.fileExists(atPath: observationsPath) {
             throw CommandError(
                 "\(observationsPath) holds what `evenkeel watch` saw, and no run: name a time, as in `evenkeel report --last 30d`"
@@ -110,7 +110,7 @@ struct ReportCommand: AsyncParsableCommand {
                     (requested?.interval.duration ?? .zero) * 2.1
                 )
             )
-        history.recipient = ReportCustomerAndContract(
+        history.recipient = CustomerContractInfo(
             customer: settings.report.customer,
             contract: settings.report.contract
         )
@@ -121,7 +121,7 @@ struct ReportCommand: AsyncParsableCommand {
             objectives: objectives
         )
         if node ?? workload != nil, report.nodes.isEmpty, report.workloads.isEmpty, report.probes.isEmpty {
-            let names = NodeAndWorkloadNameValidator(in: history, upTo: now)
+            let names = ReportFilterValidator(in: history, upTo: now)
             if let node { try names.check(node: node) }
             if let workload { try names.check(workload: workload) }
         }
@@ -131,6 +131,6 @@ struct ReportCommand: AsyncParsableCommand {
     private var scope: ReportScope {
         if let node { return .node(node) }
         guard let workload else { return .everything }
-        return .workloads(WorkloadPattern.matching(workload))
+        return .workloads(WorkloadNamePattern.matching(workload))
     }
 }

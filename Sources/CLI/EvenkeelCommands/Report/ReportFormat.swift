@@ -11,19 +11,19 @@ enum ReportFormat: String, ExpressibleByArgument, CaseIterable {
     var needsPeriodReport: Bool { self == .csv || self == .html || self == .openmetrics }
 
     /// Renders the report in this format, ending with a newline.
-    func render(_ report: PeriodReport, language: ReportLanguage) throws -> String {
+    func render(_ report: AvailabilityReport, language: ReportLanguage) throws -> String {
         switch self {
         case .text:
-            PeriodTextRenderer.render(
+            TextReportRenderer.render(
                 report,
                 width: Console.resultWidth,
                 height: Console.screenHeight,
                 color: Console.usesColor
             )
         case .json: try Console.json(report) + "\n"
-        case .csv: PeriodCSVRenderer.render(report)
+        case .csv: CSVReportRenderer.render(report)
         case .html: HTMLReportPage.render(report, language: language)
-        case .openmetrics: PeriodMetricsRenderer.render(report)
+        case .openmetrics: OpenMetricsReportRenderer.render(report)
         }
     }
 }
@@ -31,7 +31,7 @@ enum ReportFormat: String, ExpressibleByArgument, CaseIterable {
 extension ReportLanguage: ExpressibleByArgument {}
 
 /// Matches workloads by a `NAMESPACE/NAME` pattern, in which `*` stands for any characters.
-enum WorkloadPattern {
+enum WorkloadNamePattern {
     static func matching(_ pattern: String) -> @Sendable (WorkloadID) -> Bool {
         let pattern = GlobPattern(pattern)
         return { pattern.matches("\($0.namespace)/\($0.name)") }

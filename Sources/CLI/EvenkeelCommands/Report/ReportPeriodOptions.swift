@@ -52,7 +52,7 @@ struct ReportPeriodOptions: ParsableArguments {
             return period
         }
         if let last {
-            let interval = Interval(from: now + (.zero - (try Self.parseDuration(last))), to: now)
+            let interval = TimeRange(from: now + (.zero - (try Self.parseDuration(last))), to: now)
             return ReportPeriod(interval, name: "last \(last)", zone: zone)
         }
         guard let from else { return nil }
@@ -61,7 +61,7 @@ struct ReportPeriodOptions: ParsableArguments {
         guard start < end else {
             throw CommandError("--from \(from): does not come before the period's end", code: .usage)
         }
-        return ReportPeriod(Interval(from: start, to: end), name: "\(from) to \(to ?? "now")", zone: zone)
+        return ReportPeriod(TimeRange(from: start, to: end), name: "\(from) to \(to ?? "now")", zone: zone)
     }
 
     /// Parses a duration such as `30d`, `12h` or `90m`.
@@ -69,7 +69,7 @@ struct ReportPeriodOptions: ParsableArguments {
         if text.last == "d", let days = Int(text.dropLast()), (1...100_000).contains(days) {
             return .seconds(days * 86_400)
         }
-        guard let length = DurationText.parse(text), length > .zero else {
+        guard let length = DurationSyntax.parse(text), length > .zero else {
             throw CommandError(
                 "\(text): is not a length of time: write it as 30d, 12h or 90m, up to 8760h",
                 code: .usage

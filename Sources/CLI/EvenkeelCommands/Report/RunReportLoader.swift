@@ -20,12 +20,12 @@ enum RunReportLoader {
     ) async throws -> RunReportBuilder {
         let events = try await journal.events(of: record.id)
         let samples = try await journal.samples(of: record.id)
-        var (watch, probes): (RecordedClusterHealth, [ProbeRecord]) = (RecordedClusterHealth(), [])
+        var (watch, probes): (RecordedClusterHealth, [ProbeMeasurements]) = (RecordedClusterHealth(), [])
         var entry = AvailabilityHistory.RunEntry(run: record, plan: plan, events: events, samples: samples)
         entry.isActive = isAtWork
         entry.evictionRequests = try await journal.evictionRequests(of: record.id)
         if let file,
-            let observations = try ObservationDatabase.openForReading(path: ObservationDatabase.path(beside: file))
+            let observations = try HealthDatabase.openForReading(path: HealthDatabase.path(beside: file))
         {
             let interval = entry.interval(now: now)
             watch = try await observations.record(in: interval)

@@ -1,6 +1,6 @@
 import ArgumentParser
 
-struct AbortCommand: RunResumeOrAbortCommand {
+struct AbortCommand: RunLifecycleCommand {
     static let configuration = CommandConfiguration(
         commandName: "abort",
         abstract: "Stops the last run for good, uncordons its nodes where that is safe, and lists the others.",
@@ -24,7 +24,7 @@ struct AbortCommand: RunResumeOrAbortCommand {
     @Option(help: .hidden)
     var maintenance: String?
 
-    @OptionGroup(title: "Cluster") var site: ClusterOptions
+    @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     @OptionGroup var options: CommonRunOptions
 
@@ -37,7 +37,7 @@ struct AbortCommand: RunResumeOrAbortCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let rules = try RunExecutionOptions.parse(maintenance.map { ["--maintenance=\($0)"] } ?? [])
-            try await launch(fromCluster ? .abortFromCluster(TakeoverApproval(digest: nil)) : .abort, rules)
+            try await launch(fromCluster ? .abortFromCluster(RunTakeoverApproval(digest: nil)) : .abort, rules)
         }
     }
 }

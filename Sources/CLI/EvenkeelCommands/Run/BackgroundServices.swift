@@ -14,27 +14,27 @@ struct BackgroundServices {
 
     /// - Parameter run: the ID of the run.
     /// - Throws: if the settings or the listen address are wrong. Nothing has started in that case.
-    init(_ launch: RunLauncher, run: String, at site: RunContext) async throws {
-        let (settings, cluster, journal) = (launch.settings, site.cluster, site.journal.file)
-        let path = ObservationDatabase.path(beside: journal)
+    init(_ launch: RunLauncher, run: String, at context: RunContext) async throws {
+        let (settings, cluster, journal) = (launch.settings, context.cluster, context.journal.file)
+        let path = HealthDatabase.path(beside: journal)
         let server = try launch.metrics.map(MetricsServer.init)
         probes = try await ActiveProbes.open(
             settings,
             launch.access,
             in: cluster,
-            on: site.backend,
+            on: context.backend,
             path: path
         ) {
             Console.printNote($0)
         }
         page = CachedAvailabilityMetrics(
             journal: journal,
-            cluster: site.name,
+            cluster: context.name,
             config: launch.config,
             time: MonotonicWallClock()
         )
         if let objectives = settings.reportSettingsYAML {
-            let file = try ObservationDatabase.open(path: path)
+            let file = try HealthDatabase.open(path: path)
             try await file.save(objectives: objectives, at: MonotonicWallClock().now)
             try await file.note(labels: cluster.labelsOfWorkloads)
             try file.close()

@@ -6,8 +6,8 @@ import Support
 
 /// A command that starts, resumes or aborts a run. Its option groups are deliberately not nested. In a debug build,
 /// ArgumentParser validates a nested group once more for each enclosing group.
-protocol RunResumeOrAbortCommand: AsyncParsableCommand, Sendable {
-    var site: ClusterOptions { get }
+protocol RunLifecycleCommand: AsyncParsableCommand, Sendable {
+    var clusterOptions: ClusterOptions { get }
     var options: CommonRunOptions { get }
     var inputs: RunInputOptions { get }
     var sudo: SudoOptions { get }
@@ -30,29 +30,29 @@ struct CommonRunOptions: ParsableArguments {
     var output: OutputFormat = .text
 }
 
-extension RunResumeOrAbortCommand {
+extension RunLifecycleCommand {
     /// Starts, resumes or aborts a run, and executes it until it ends.
     ///
     /// - Parameters:
     ///   - off: the options for a powered-off node. For an abort, both `off` and `serving` are nil.
     func launch(
-        _ aim: RunLaunchAction,
+        _ aim: RunLaunchMode,
         _ rules: RunExecutionOptions,
-        off: PoweredOffOptions? = nil,
-        serving: FollowRunOptions? = nil
+        off: PoweredOffNodeOptions? = nil,
+        serving: RunMonitoringOptions? = nil
     ) async throws {
         if serving?.detach == true, !BackgroundProcess.isChild {
             guard let code = try BackgroundProcess.start() else { return }
             throw ExitCode(code)
         }
-        let settings = try site.settings()
-        let systemOptions = site.systemOptions + rules.flags.systemOptions + (off?.systemOptions ?? [])
-        try site.requireEffect(of: systemOptions, settings)
-        let providedInputs = inputs.providedInputs(at: settings)
+        let settings = try clusterOptions.settings()
+        let systemOptions = clusterOptions.systemOptions + rules.flags.systemOptions + (off?.systemOptions ?? [])
+        try clusterOptions.requireEffect(of: systemOptions, settings)
+        let providedInputs = inputs.providedInputs(settings: settings)
         // Report invalid options and inputs before prompting for any secret.
         let runRules = try rules.rules(over: settings, from: MonotonicWallClock().now)
         if case .execute(let source) = aim { _ = try PlaybookWithInputs(source.plan, providedInputs, ask: { _ in "" }) }
-        let access = try SSHAccessResolver(settings, site)
+        let access = try SSHAccessResolver(settings, clusterOptions)
         let password = try sudo.password(orFrom: settings.ssh.sudoPasswordFile)
         var launch = RunLauncher(
             aim,
@@ -63,14 +63,15 @@ extension RunResumeOrAbortCommand {
             origin: SavedRunOptions(self, rules),
             release: ProgramVersion.version
         )
-        (launch.state, launch.config, launch.inputs) = (options.state, site.config, providedInputs)
+        (launch.state, launch.config, launch.inputs) = (options.state, clusterOptions.config, providedInputs)
         (launch.powerOffProof, launch.metrics, launch.showsWebPage) = (
             off?.proof, serving?.metrics, serving?.board == true
         )
         (launch.requiresAll, launch.verbosity, launch.output) = (rules.requireAll, verbosity.level, options.output)
-        let wait = await aim.serverWait(state: options.state, cluster: site.localClusterName(settings))
+        let wait = await aim.serverWait(state: options.state, cluster: clusterOptions.localClusterName(settings))
         launch.serverWait = wait
-        try await site.withBackend(settings, access: access, sudoPassword: password, serverWait: wait) { [launch] in
+        try await clusterOptions.withBackend(settings, access: access, sudoPassword: password, serverWait: wait) {
+            [launch] in
             try await launch.run(on: $0)
         }
     }

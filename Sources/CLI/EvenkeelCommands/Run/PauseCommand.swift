@@ -41,7 +41,7 @@ struct PauseCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let file = try StateFolder.existing(state: state, cluster: clusterName)
-            let files = ScheduledMaintenanceStateFiles(in: StateFolder.folder(of: file))
+            let files = MaintenanceStateFiles(in: StateFolder.folder(of: file))
             guard let process = RunLock.process(journal: file) else {
                 return try await pauseWaitingRun(in: file, files)
             }
@@ -64,7 +64,7 @@ struct PauseCommand: AsyncParsableCommand {
 
     /// Pauses a run that has already stopped and that no process is executing. Without the pause, `evenkeel maintain`
     /// or `evenkeel agent` would resume the run.
-    private func pauseWaitingRun(in file: String, _ files: ScheduledMaintenanceStateFiles) async throws {
+    private func pauseWaitingRun(in file: String, _ files: MaintenanceStateFiles) async throws {
         let last = try await RunHistory.last(in: file)?.summary
         guard let last, case .stopped = last.state, try files.readRecord() != nil else {
             let hint = files.lastCheck == nil ? "" : "; to pause `evenkeel maintain`, set `paused: true` in its entry"

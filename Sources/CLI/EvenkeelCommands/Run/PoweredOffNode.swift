@@ -27,7 +27,7 @@ struct PoweredOffNode {
     ) async throws {
         let recordedProof = events.reduce(nil as String?) { recordedProof, entry in
             switch entry.event {
-            case .declaredOff(_, let proof): proof
+            case .declaredPoweredOff(_, let proof): proof
             case .evictionAdmitted: nil
             default: recordedProof
             }

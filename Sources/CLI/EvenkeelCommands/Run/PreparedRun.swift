@@ -13,13 +13,13 @@ import Support
 struct PreparedRun {
     let choice: SelectedRun
     let playbook: Playbook
-    let machines: PlannedNodeSSHAccess
+    let machines: SSHAccessForPlan
     let spec: RunSpec
     /// The replaced node, if its machine is powered off.
     let poweredOffNode: PoweredOffNode?
     private let inputs: [String: String]
-    private let conditions: RunStartConditions
-    private let gates: [GateSettings]
+    private let conditions: RunStartSettings
+    private let gates: [HealthGateSettings]
     /// The nodes whose maintenance has started or is complete.
     let startedNodes: Set<String>
     /// The nodes that have passed their checks and preparations, or need no maintenance.
@@ -38,7 +38,7 @@ struct PreparedRun {
         let work = try PlaybookWithInputs(plan, launch.inputs, abortsRun: launch.action.abortsRuns)
         let events = try await context.journal.events(of: choice.record.id)
         var rules = try await Self.rules(of: launch, for: choice, at: context)
-        if !hasGates { rules.gates = GateNames() }
+        if !hasGates { rules.gates = HealthGateNames() }
         conditions = rules.conditions
         let offNode = try await PoweredOffNode(
             of: plan,
@@ -47,7 +47,7 @@ struct PreparedRun {
             launch.access,
             at: context
         )
-        machines = try await PlannedNodeSSHAccess(
+        machines = try await SSHAccessForPlan(
             plan,
             work,
             in: context.cluster,
@@ -58,7 +58,7 @@ struct PreparedRun {
             offNode: offNode?.name,
             skipsMissing: !choice.isNew
         )
-        let measured = await PastDurationLoader(playbook: plan.playbook).measured { context.journal }
+        let measured = await DurationHistoryLoader(playbook: plan.playbook).measured { context.journal }
         var outline = RunSpec(
             plan,
             machines.jobs,
@@ -90,7 +90,7 @@ struct PreparedRun {
         let recorded = try await context.journal.fullHistory(of: choice.record.id).compactMap(\.event.session).last?
             .conditions
         let options = launch.action.takesOver ? nil : SavedRunOptions.read(beside: context.journal.file)?.windows
-        guard let earlier = recorded ?? options.map({ RunStartConditions(windows: $0, followsSettings: $0.isEmpty) })
+        guard let earlier = recorded ?? options.map({ RunStartSettings(windows: $0, followsSettings: $0.isEmpty) })
         else {
             return launch.rules
         }

@@ -1,6 +1,6 @@
 import ArgumentParser
 
-struct ResumeCommand: RunResumeOrAbortCommand {
+struct ResumeCommand: RunLifecycleCommand {
     static let configuration = CommandConfiguration(
         commandName: "resume",
         abstract: "Continues the last run where it stopped: after a pause, a halt, a crash or a power failure.",
@@ -33,7 +33,7 @@ struct ResumeCommand: RunResumeOrAbortCommand {
     )
     var playbookDigest: String?
 
-    @OptionGroup(title: "Follow the run") var serving: FollowRunOptions
+    @OptionGroup(title: "Follow the run") var serving: RunMonitoringOptions
 
     @OptionGroup(title: "Inputs and passwords") var inputs: RunInputOptions
 
@@ -41,9 +41,9 @@ struct ResumeCommand: RunResumeOrAbortCommand {
 
     @OptionGroup(title: "Rules") var rules: RunExecutionOptions
 
-    @OptionGroup(title: "Powered-off node") var off: PoweredOffOptions
+    @OptionGroup(title: "Powered-off node") var off: PoweredOffNodeOptions
 
-    @OptionGroup(title: "Cluster") var site: ClusterOptions
+    @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     @OptionGroup var options: CommonRunOptions
 
@@ -55,7 +55,7 @@ struct ResumeCommand: RunResumeOrAbortCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let takeOver = RunLaunchAction.takeOver(TakeoverApproval(digest: playbookDigest))
+            let takeOver = RunLaunchMode.takeOver(RunTakeoverApproval(digest: playbookDigest))
             try await launch(fromCluster ? takeOver : .resume, rules, off: off, serving: serving)
         }
     }

@@ -4,7 +4,7 @@ import Config
 import Execution
 import Planning
 
-struct RunCommand: RunResumeOrAbortCommand {
+struct RunCommand: RunLifecycleCommand {
     static let configuration = CommandConfiguration(
         commandName: "run",
         abstract: "Runs a plan: cordon, drain, playbook over SSH, checks, uncordon, wave by wave.",
@@ -36,7 +36,7 @@ struct RunCommand: RunResumeOrAbortCommand {
     @Flag(help: "Roll the control plane back to the version that it had before the trial.")
     var rollback = false
 
-    @OptionGroup(title: "Follow the run") var serving: FollowRunOptions
+    @OptionGroup(title: "Follow the run") var serving: RunMonitoringOptions
 
     @OptionGroup(title: "Inputs and passwords") var inputs: RunInputOptions
 
@@ -44,9 +44,9 @@ struct RunCommand: RunResumeOrAbortCommand {
 
     @OptionGroup(title: "Rules") var rules: RunExecutionOptions
 
-    @OptionGroup(title: "Powered-off node") var off: PoweredOffOptions
+    @OptionGroup(title: "Powered-off node") var off: PoweredOffNodeOptions
 
-    @OptionGroup(title: "Cluster") var site: ClusterOptions
+    @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     @OptionGroup var options: CommonRunOptions
 
@@ -60,13 +60,13 @@ struct RunCommand: RunResumeOrAbortCommand {
 
     private func source() async throws -> LoadedPlan {
         if let plan { return try LoadedPlan.readForRun(plan) }
-        let settings = try site.settings()
-        try site.requireEffect(of: systemOptions, settings)
-        return try await site.withBackend(settings) { backend in
-            try await UpgradeConfirmOrRollbackPlanner(kind: finishUpgrade ? .confirm : .back).plan(
+        let settings = try clusterOptions.settings()
+        try clusterOptions.requireEffect(of: systemOptions, settings)
+        return try await clusterOptions.withBackend(settings) { backend in
+            try await TrialUpgradeEndPlanner(kind: finishUpgrade ? .confirm : .back).plan(
                 on: backend,
                 settings,
-                waivers: try MaintenancePolicy(settings.policy, file: site.file).waivers,
+                waivers: try MaintenancePolicy(settings.policy, file: clusterOptions.file).waivers,
                 state: options.state
             )
         }

@@ -19,12 +19,12 @@ struct RunContext {
     /// The holder name for Evenkeel's Lease. It identifies the user, this computer and the journal.
     var holder: String { CurrentUser.holder(journal: journal.file) }
 
-    var maintenanceFiles: ScheduledMaintenanceStateFiles {
-        ScheduledMaintenanceStateFiles(in: StateFolder.folder(of: journal.file))
+    var maintenanceFiles: MaintenanceStateFiles {
+        MaintenanceStateFiles(in: StateFolder.folder(of: journal.file))
     }
 
     init(_ launch: RunLauncher, _ backend: any ClusterBackend) async throws {
-        let name = await ClusterName(of: backend, launch.settings)
+        let name = await ClusterIdentity(of: backend, launch.settings)
         let file = try StateFolder.file(state: launch.state, cluster: name)
         if launch.action.needsRecord { try StateFolder.require(file) }
         let progressNotice = ProgressNotice.forTerminal(MonotonicWallClock())
@@ -50,7 +50,7 @@ struct RunContext {
     }
 
     /// Selects the run that the command acts on. Call this only while holding the journal's lock.
-    func choose(_ action: RunLaunchAction) async throws -> SelectedRun {
+    func choose(_ action: RunLaunchMode) async throws -> SelectedRun {
         let note: (String) -> Void = { Console.printNote("evenkeel: \($0)") }
         try await RunTakeover.releaseLeftoverLease(in: journal, of: backend, holder: holder)
         if let approval = action.approval {

@@ -12,7 +12,7 @@ struct RunExecutionOptions: ParsableArguments {
     )
     var windows: [String] = []
 
-    @OptionGroup var flags: TableDrivenPolicyFlags<RunFlagScope>
+    @OptionGroup var flags: PolicyFlagParser<RunCommandFlagSet>
 
     @Option(
         help:
@@ -48,13 +48,16 @@ extension RunExecutionOptions {
             }
             return window
         }
-        let schedule = try WindowSchedule(optionWindows.isEmpty ? settings.windows : optionWindows, from: now)
+        let schedule = try MaintenanceWindowSchedule(
+            optionWindows.isEmpty ? settings.windows : optionWindows,
+            from: now
+        )
         var rules = RunExecutionSettings(policy, gates: settings.gates, windows: schedule)
         if let untilWave, untilWave < 1 {
             throw CommandError("--until-wave \(untilWave): must be at least 1, the first wave", code: .usage)
         }
         rules.lastWave = untilWave
-        rules.conditions = RunStartConditions(
+        rules.conditions = RunStartSettings(
             windows: (optionWindows.isEmpty ? settings.windows : optionWindows).map(\.text),
             followsSettings: optionWindows.isEmpty,
             maintenance: maintenance,

@@ -16,7 +16,7 @@ struct RunInputOptions: ParsableArguments {
     )
     var inputFile: String?
 
-    func providedInputs(at site: Settings) -> PlaybookInputOptions {
-        PlaybookInputOptions(pairs: inputs, file: inputFile, secrets: site.secrets)
+    func providedInputs(settings: Settings) -> PlaybookInputOptions {
+        PlaybookInputOptions(pairs: inputs, file: inputFile, secrets: settings.secrets)
     }
 }

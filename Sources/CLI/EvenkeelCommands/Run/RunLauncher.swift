@@ -12,7 +12,7 @@ import Support
 
 /// Starts or resumes a run, and executes it until it ends or halts. Shared by `run`, `resume` and `abort`.
 struct RunLauncher: Sendable {
-    let action: RunLaunchAction
+    let action: RunLaunchMode
     let settings: Settings
     let access: SSHAccessResolver
     let sudoPassword: String?
@@ -35,7 +35,7 @@ struct RunLauncher: Sendable {
     var requiresAll = false
     /// Lets the command wait for an unreachable API server. Only set when the command continues a run that is recorded
     /// on this computer.
-    var serverWait: APIServerWait?
+    var serverWait: APIServerWaiter?
     var verbosity = Verbosity.normal
     var output = OutputFormat.text
 
@@ -45,7 +45,7 @@ struct RunLauncher: Sendable {
     ///   - origin: the options of this command, saved for a later `resume` or `abort`.
     ///   - release: the version of Evenkeel.
     init(
-        _ action: RunLaunchAction,
+        _ action: RunLaunchMode,
         _ settings: Settings,
         _ access: SSHAccessResolver,
         sudoPassword: String?,
@@ -98,7 +98,7 @@ struct RunLauncher: Sendable {
     private func execute(
         _ run: PreparedRun,
         at context: RunContext
-    ) async throws -> (RunExecutor, InterruptibleRunResult) {
+    ) async throws -> (RunExecutor, RunExitResult) {
         let shell = run.machines.shell()
         let (files, unreached) =
             action.abortsRuns
@@ -162,7 +162,7 @@ struct RunLauncher: Sendable {
         return try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { await RunStatusFile.publish(statuses, beside: journal, time: MonotonicWallClock()) }
             group.addTask {
-                await SkipRequest.follow(beside: journal, time: MonotonicWallClock()) {
+                await SkipNodeRequest.follow(beside: journal, time: MonotonicWallClock()) {
                     executor.skip($0.node, by: $0.user)
                 }
             }
@@ -192,10 +192,10 @@ struct RunLauncher: Sendable {
         }
     }
 
-    private func gates(at context: RunContext) async throws -> LiveGateChecker {
-        LiveGateChecker(
-            nodes: try await OnNodeGateChecker.open(settings, access, in: context.cluster),
-            budgets: ErrorBudgetGates(
+    private func gates(at context: RunContext) async throws -> LiveHealthGateChecker {
+        LiveHealthGateChecker(
+            nodes: try await SSHHealthGateChecker.open(settings, access, in: context.cluster),
+            budgets: ErrorBudgetChecker(
                 objectives: settings.objectives,
                 file: context.journal.file,
                 time: MonotonicWallClock()
@@ -207,7 +207,7 @@ struct RunLauncher: Sendable {
     /// Saves the command's options for a later `resume`, but only once the run has really started or resumed. Otherwise
     /// a command that fails early would overwrite the saved options of the last run.
     private func saveOptions(at update: RunUpdate, beside journal: String) {
-        guard !action.abortsRuns, case .event(.takenUp, _) = update else { return }
+        guard !action.abortsRuns, case .event(.sessionStarted, _) = update else { return }
         origin.save(beside: journal)
         guard BackgroundProcess.isChild else { return }
         let log = StateFolder.folder(of: journal) + "/run.log"
@@ -248,7 +248,7 @@ struct RunLauncher: Sendable {
         without unreached: [String: String],
         at context: RunContext,
         _ shell: SSHNodeShell,
-        _ gates: LiveGateChecker,
+        _ gates: LiveHealthGateChecker,
         _ quorum: EtcdQuorumCheck?,
         report: @escaping @Sendable (RunUpdate) -> Void
     ) -> RunExecutor {
@@ -308,7 +308,7 @@ struct RunLauncher: Sendable {
         _ context: RunContext,
         _ progress: RunProgressDisplay,
         _ hooks: HookRunner
-    ) async throws -> InterruptibleRunResult {
+    ) async throws -> RunExitResult {
         do {
             return try await progress.during {
                 try await hooks.during {

@@ -32,7 +32,7 @@ struct RunResultPrinter {
     }
 
     /// - Throws: ``CommandError`` with the exit code of a run that did not finish.
-    func printResult(_ conclusion: InterruptibleRunResult, of run: RunExecutor) async throws {
+    func printResult(_ conclusion: RunExitResult, of run: RunExecutor) async throws {
         if case .aborted = conclusion.conclusion {
             let result = AbortResult(
                 choice.record.id,
@@ -44,10 +44,12 @@ struct RunResultPrinter {
         }
         try await printReport()
         guard case .halted(let reason) = conclusion.conclusion else {
-            if choice.plan.request.trialPhase?.kind == .back { try await PodTemplateCheck.runAndPrint(context.backend) }
+            if choice.plan.request.trialPhase?.kind == .back {
+                try await PodAdmissionCheck.runAndPrint(context.backend)
+            }
             let leftOut = SkippedNodeEntry.all(of: choice.plan, try await context.journal.events(of: choice.record.id))
             guard launch.requiresAll, !leftOut.isEmpty else { return }
-            throw CommandError("finished, but not with all nodes; \(leftOut.words ?? "")", code: .incomplete)
+            throw CommandError("finished, but not with all nodes; \(leftOut.summaryText ?? "")", code: .incomplete)
         }
         if await run.awaitsWindow {
             return Console.printNote("evenkeel: \(reason); the service continues the run then")

@@ -21,10 +21,10 @@ enum RunSignalHandler {
     static func run(
         _ executor: RunExecutor,
         _ commands: SuggestedCommands,
-        serverWait: APIServerWait? = nil,
-        files: ScheduledMaintenanceStateFiles? = nil,
+        serverWait: APIServerWaiter? = nil,
+        files: MaintenanceStateFiles? = nil,
         note: @escaping @Sendable (String) -> Void
-    ) async throws -> InterruptibleRunResult {
+    ) async throws -> RunExitResult {
         // A write to a closed terminal or pipe must not end the run.
         signal(SIGPIPE, SIG_IGN)
         // Do not let an exceeded file size limit kill the process. The write then fails, and the journal reports a
@@ -49,7 +49,7 @@ enum RunSignalHandler {
             var interrupted = false
             while let result = try await group.next() {
                 if let conclusion = result {
-                    return InterruptibleRunResult(conclusion: conclusion, isInterrupted: interrupted)
+                    return RunExitResult(conclusion: conclusion, isInterrupted: interrupted)
                 }
                 interrupted = true
             }
@@ -71,7 +71,7 @@ enum RunSignalHandler {
         to signals: UnixSignalsSequence,
         _ executor: RunExecutor,
         _ commands: SuggestedCommands,
-        _ files: ScheduledMaintenanceStateFiles?,
+        _ files: MaintenanceStateFiles?,
         _ note: @escaping @Sendable (String) -> Void,
         marking: @Sendable () -> Void
     ) async {
@@ -105,7 +105,7 @@ enum RunSignalHandler {
 }
 
 /// How a run ended, and whether a signal had asked the run to stop.
-struct InterruptibleRunResult: Sendable {
+struct RunExitResult: Sendable {
     var conclusion: RunConclusion
     var isInterrupted: Bool
 }

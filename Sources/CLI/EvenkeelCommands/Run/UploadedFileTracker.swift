@@ -19,7 +19,7 @@ struct UploadedFileTracker: Sendable {
     init(_ events: [RunEvent], steps: [String: Set<Int>] = [:]) {
         for event in events {
             switch event {
-            case .takenUp(let session): digests.merge(session.files ?? [:]) { $1 }
+            case .sessionStarted(let session): digests.merge(session.files ?? [:]) { $1 }
             case .stepFinished(let node, let step, let report) where report.outcome != .failed:
                 if steps[node]?.contains(step) == true { done[node, default: []].insert(step) }
             case .undone(let node, let step, let report) where report.outcome != .failed: done[node]?.remove(step)

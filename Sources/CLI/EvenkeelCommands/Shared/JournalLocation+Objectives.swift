@@ -9,9 +9,9 @@ import Support
 /// Loads the availability objectives (SLOs) of the workloads.
 extension JournalLocation {
     /// Returns every objective, with the workloads that it applies to.
-    func objectives(of settings: Settings) async throws -> [NamedObjective] {
+    func objectives(of settings: Settings) async throws -> [WorkloadSLO] {
         let labels = try await observations()?.labels() ?? [:]
-        return settings.objectives.map { NamedObjective($0, labels: labels) }
+        return settings.objectives.map { WorkloadSLO($0, labels: labels) }
     }
 
     /// Loads the settings file. If the user named no file and `evenkeel.yaml` has no availability objectives, uses the
@@ -32,17 +32,17 @@ extension JournalLocation {
         return settings
     }
 
-    private func observations() throws -> ObservationDatabase? {
-        try ObservationDatabase.openForReading(path: ObservationDatabase.path(beside: try file()))
+    private func observations() throws -> HealthDatabase? {
+        try HealthDatabase.openForReading(path: HealthDatabase.path(beside: try file()))
     }
 }
 
-extension NamedObjective {
+extension WorkloadSLO {
     /// - Parameter labels: the labels that the pods of each workload have in common.
-    init(_ settings: ObjectiveSettings, labels: [WorkloadID: Labels]) {
+    init(_ settings: SLOSettings, labels: [WorkloadID: Labels]) {
         self.init(
             name: settings.name,
-            objective: AvailabilityObjective(
+            objective: AvailabilitySLO(
                 availability: settings.availability,
                 window: settings.window,
                 countsPlanned: settings.maintenance == .counted

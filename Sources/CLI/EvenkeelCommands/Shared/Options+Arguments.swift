@@ -26,9 +26,9 @@ extension SudoOptions {
     }
 }
 
-extension RunResumeOrAbortCommand {
+extension RunLifecycleCommand {
     var arguments: [String] {
-        site.arguments + ClusterOptions.pairs(("--state-dir", options.state))
+        clusterOptions.arguments + ClusterOptions.pairs(("--state-dir", options.state))
             + inputs.inputs.flatMap { ["--input", $0] }
             + ClusterOptions.pairs(("--input-file", inputs.inputFile)) + sudo.arguments
     }
@@ -41,12 +41,12 @@ extension RunExecutionOptions {
 }
 
 extension SavedRunOptions {
-    init(_ command: any RunResumeOrAbortCommand, _ rules: RunExecutionOptions) {
+    init(_ command: any RunLifecycleCommand, _ rules: RunExecutionOptions) {
         let stateArguments = ClusterOptions.pairs(("--state-dir", command.options.state))
         self.init(
             options: command.arguments,
             rules: rules.arguments,
-            clusterOptions: command.site.arguments + stateArguments
+            clusterOptions: command.clusterOptions.arguments + stateArguments
         )
     }
 }

@@ -27,21 +27,21 @@ struct SnapshotOptions: ParsableArguments {
     /// - Parameter forUpgrade: whether to also fetch the data that only the upgrade checks need.
     func read(
         _ settings: Settings,
-        at site: ClusterOptions,
+        at clusterOptions: ClusterOptions,
         forUpgrade: Bool = false
-    ) async throws -> (cluster: Cluster, name: ClusterName?) {
+    ) async throws -> (cluster: Cluster, name: ClusterIdentity?) {
         let stated = try statedVersion()
         if !cluster.isEmpty {
             var loaded = try Cluster(snapshots: cluster, startsFirst: settings.policy.startFirst)
             loaded.serverVersion = stated ?? loaded.serverVersion
-            return (loaded, settings.cluster.map { ClusterName($0) })
+            return (loaded, settings.cluster.map { ClusterIdentity($0) })
         }
-        return try await site.withBackend(settings) { backend in
+        return try await clusterOptions.withBackend(settings) { backend in
             var cluster = try await backend.snapshot()
-            if forUpgrade, let found = try await backend.health?.upgradeEvidence() {
+            if forUpgrade, let found = try await backend.health?.preUpgradeFacts() {
                 cluster.upgradeCheckData.merge(found)
             }
-            return (cluster, await ClusterName(of: backend, settings))
+            return (cluster, await ClusterIdentity(of: backend, settings))
         }
     }
 

@@ -15,26 +15,29 @@ struct UnattendedCommandOptions: ParsableArguments {
     )
     var state: String?
 
-    func selfUpdate(at site: ClusterOptions) -> SelfUpdate {
-        SelfUpdate(in: StateFolder.programs(state: state, settings: site.file), release: ProgramVersion.version)
+    func selfUpdate(at clusterOptions: ClusterOptions) -> SelfUpdate {
+        SelfUpdate(
+            in: StateFolder.programs(state: state, settings: clusterOptions.file),
+            release: ProgramVersion.version
+        )
     }
 
     /// Returns the folder in which the cluster's runs are recorded.
-    func stateFolder(on cluster: ClusterName) throws -> String {
+    func stateFolder(on cluster: ClusterIdentity) throws -> String {
         StateFolder.folder(of: try StateFolder.file(state: state, cluster: cluster))
     }
 
     /// - Parameter arguments: the arguments with which the program restarts after a self-update.
     func program(
-        on cluster: ClusterName,
-        at site: ClusterOptions,
+        on cluster: ClusterIdentity,
+        at clusterOptions: ClusterOptions,
         arguments: [String] = []
     ) throws -> AgentCommandRunner {
         AgentCommandRunner(
-            clusterOptions: site.arguments,
-            config: site.config,
+            clusterOptions: clusterOptions.arguments,
+            config: clusterOptions.config,
             stateFolder: try stateFolder(on: cluster),
-            selfUpdate: selfUpdate(at: site),
+            selfUpdate: selfUpdate(at: clusterOptions),
             arguments: arguments,
             log: { Console.printNote($0) }
         )

@@ -40,7 +40,7 @@ struct SnapshotCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
 
-    @OptionGroup(title: "Cluster") var site: ClusterOptions
+    @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
@@ -53,10 +53,10 @@ struct SnapshotCommand: AsyncParsableCommand {
                 throw CommandError("--names \(key.path): name another file: it must stay at the site", code: .usage)
             }
             for file in [file, key].compactMap(\.self) { try file.checkWritable() }
-            let settings = try site.settings()
+            let settings = try clusterOptions.settings()
             let progress = ProgressNotice.forTerminal(MonotonicWallClock())
             var taken = try await progress.during("reading the cluster") { [self] in
-                try await snapshot.take(settings, at: site)
+                try await snapshot.take(settings, at: clusterOptions)
             }
             let cluster = taken.cluster
             let version = try snapshot.statedVersion()
@@ -86,9 +86,9 @@ struct SnapshotCommand: AsyncParsableCommand {
 
 extension SnapshotOptions {
     /// Takes a snapshot from the files or the live cluster that these options name, ready to be saved.
-    func take(_ settings: Settings, at site: ClusterOptions) async throws -> any PortableSnapshot {
+    func take(_ settings: Settings, at clusterOptions: ClusterOptions) async throws -> any PortableSnapshot {
         if !cluster.isEmpty { return try portableSnapshot(of: cluster) }
-        return try await site.withBackend(settings) { backend in
+        return try await clusterOptions.withBackend(settings) { backend in
             guard let source = backend.snapshots else {
                 throw CommandError(
                     "evenkeel snapshot is only for Kubernetes, and this is \(backend.system): plan on the live cluster",
@@ -96,7 +96,7 @@ extension SnapshotOptions {
                 )
             }
             var taken = try await source.portableSnapshot()
-            if let found = try await backend.health?.upgradeEvidence() { taken.evidence.merge(found) }
+            if let found = try await backend.health?.preUpgradeFacts() { taken.evidence.merge(found) }
             for missed in taken.evidence.missedChecks { Console.printNote("evenkeel: \(missed.message)") }
             return taken
         }

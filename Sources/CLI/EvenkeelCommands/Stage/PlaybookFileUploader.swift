@@ -28,13 +28,13 @@ struct PlaybookFileUploader: Sendable {
     func stage(
         in cluster: Cluster,
         _ access: SSHAccessResolver,
-        become: SSHSettings.Become,
+        become: SSHSettings.PrivilegeEscalation,
         sudoPassword: String?,
         parallel: Int,
         bytesPerSecond: Int?,
         note: (@Sendable (String) -> Void)?
     ) async throws -> [NodeUploadResult] {
-        var machines = try await PlannedNodeSSHAccess(
+        var machines = try await SSHAccessForPlan(
             plan,
             work,
             in: cluster,

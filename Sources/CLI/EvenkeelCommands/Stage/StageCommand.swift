@@ -23,7 +23,7 @@ struct StageCommand: AsyncParsableCommand {
     @Argument(help: "A plan file from `evenkeel plan … --save FILE`.", completion: .file())
     var plan: String
 
-    @OptionGroup(title: "Cluster") var site: ClusterOptions
+    @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     @OptionGroup(title: "Inputs and passwords") var inputs: RunInputOptions
 
@@ -54,12 +54,12 @@ struct StageCommand: AsyncParsableCommand {
                 }
                 return bytes
             }
-            let settings = try site.settings()
+            let settings = try clusterOptions.settings()
             let source = try LoadedPlan.readForRun(plan)
-            let files = try PlaybookFileUploader(of: source.plan, inputs.providedInputs(at: settings))
-            let access = try SSHAccessResolver(settings, site)
+            let files = try PlaybookFileUploader(of: source.plan, inputs.providedInputs(settings: settings))
+            let access = try SSHAccessResolver(settings, clusterOptions)
             let password = try sudo.password(orFrom: settings.ssh.sudoPasswordFile)
-            let cluster = try await site.withBackend(settings, access: access, sudoPassword: password) {
+            let cluster = try await clusterOptions.withBackend(settings, access: access, sudoPassword: password) {
                 try await $0.snapshot()
             }
             try source.plan.requireOwnNodes(in: cluster)

@@ -1,6 +1,6 @@
 /// Redraws the status of a run repeatedly: in place on a terminal, otherwise as one line for each change.
 struct LiveStatusDisplay {
-    private var terminal = LiveTableScreen()
+    private var terminal = LiveTableRenderer()
     private var last = ""
 
     init() {}

@@ -123,7 +123,7 @@ struct RunHistory: Sendable {
 
     /// One entry for each process that started or resumed the run, with the time, in chronological order.
     var sessions: [(hand: RunSession, at: Instant)] {
-        events.compactMap { if case .takenUp(let hand) = $0.event { (hand, $0.at) } else { nil } }
+        events.compactMap { if case .sessionStarted(let session) = $0.event { (session, $0.at) } else { nil } }
     }
 
     /// Returns the command that the user should run next. Nil if there is none.

@@ -109,7 +109,7 @@ struct RunStatusReport: Encodable {
     var stoppedBy: RunSummary.StopCause?
     /// The run's maintenance windows. For an unattended run, also the `maintenance` entry of the settings that started
     /// it, or the signed order with that entry.
-    var terms: RunStartConditions?
+    var terms: RunStartSettings?
     /// The status of unattended maintenance. Nil if unattended maintenance has never run on the local computer.
     var maintenance: UnattendedMaintenanceStatus?
 
@@ -206,7 +206,7 @@ struct RunStatusReport: Encodable {
     private static func leftCordoned(_ events: [RecordedEvent]) -> [String: String] {
         events.reduce(into: [:]) { left, entry in
             switch entry.event {
-            case .left(let node, let reason): left[node] = reason
+            case .leftCordoned(let node, let reason): left[node] = reason
             case .cordoned(let node), .uncordoned(let node): left[node] = nil
             default: break
             }

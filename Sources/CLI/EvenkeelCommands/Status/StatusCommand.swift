@@ -79,7 +79,7 @@ struct StatusCommand: AsyncParsableCommand {
     /// Returns the journal path of the named folder or cluster, or of the only known cluster. The file need not exist.
     private func journalFile() throws -> String? {
         if records.state != nil || records.clusterName != nil {
-            return try StateFolder.file(state: records.state, cluster: ClusterName(records.clusterName ?? ""))
+            return try StateFolder.file(state: records.state, cluster: ClusterIdentity(records.clusterName ?? ""))
         }
         let all = StateFolder.journals(state: nil)
         return all.count == 1 ? all[0] : nil
@@ -88,7 +88,7 @@ struct StatusCommand: AsyncParsableCommand {
     private func maintenanceStatus() throws -> UnattendedMaintenanceStatus? {
         guard let file = try journalFile() else { return nil }
         return try UnattendedMaintenanceStatus(
-            ScheduledMaintenanceStateFiles(in: StateFolder.folder(of: file)),
+            MaintenanceStateFiles(in: StateFolder.folder(of: file)),
             now: MonotonicWallClock().now
         )
     }

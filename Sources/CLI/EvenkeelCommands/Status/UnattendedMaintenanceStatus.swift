@@ -34,7 +34,7 @@ struct UnattendedMaintenanceStatus: Encodable {
     private static let staleAfter: Duration = .seconds(3600)
 
     /// Returns nil if unattended maintenance has never run on the local computer.
-    init?(_ files: ScheduledMaintenanceStateFiles, now: Instant) throws {
+    init?(_ files: MaintenanceStateFiles, now: Instant) throws {
         guard let record = try files.readRecord() else { return nil }
         lastCheck = files.lastCheck.map { "\($0)" }
         isStale = files.lastCheck.map { now.since($0) > Self.staleAfter } ?? false

@@ -44,7 +44,7 @@ struct VerifyCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
 
-    @OptionGroup(title: "Cluster") var site: ClusterOptions
+    @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     func validate() throws {
         if save != nil, names == nil {
@@ -65,7 +65,7 @@ struct VerifyCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let plan = try source().plan
-            let cluster = try await snapshot.read(try site.settings(), at: site).cluster
+            let cluster = try await snapshot.read(try clusterOptions.settings(), at: clusterOptions).cluster
             let verifier = PlanVerifier(beforeRunOn: cluster, policy: plan.policy, request: plan.request)
             let violations = verifier.violations(of: plan, at: MonotonicWallClock().now)
             let verdict = VerifyCommandResult(violations, of: plan, named: self.plan)

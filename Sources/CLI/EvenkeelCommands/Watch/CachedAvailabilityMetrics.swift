@@ -28,14 +28,14 @@ actor CachedAvailabilityMetrics {
         let now = time.now
         if let latest, now < latest.until { return latest.text }
         let objectives = try await location.objectives(of: try await location.settings())
-        let period = ReportPeriod(Interval(from: now + (.zero - Self.period), to: now), name: "last 30d", zone: .gmt)
+        let period = ReportPeriod(TimeRange(from: now + (.zero - Self.period), to: now), name: "last 30d", zone: .gmt)
         let (history, chosen) = try await AvailabilityHistoryLoader(location, now: now).loadHistory(
             run: nil,
             in: period,
             zone: .gmt,
             lookingBack: objectives.map(\.objective.window).max()
         )
-        let text = PeriodMetricsRenderer.render(history.report(on: chosen, objectives: objectives))
+        let text = OpenMetricsReportRenderer.render(history.report(on: chosen, objectives: objectives))
         let done = time.now
         latest = (text, done + max(Self.minCacheTime, done.since(now) * 20))
         return text

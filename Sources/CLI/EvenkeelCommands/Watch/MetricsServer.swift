@@ -30,10 +30,16 @@ struct MetricsServer: Sendable {
         try await ReadOnlyHTTPServer.serve(listener) { await respond(to: $0, page) }
     }
 
-    static func respond(to request: PageRequest, _ page: @Sendable () async throws -> String) async -> PageResponse {
+    static func respond(
+        to request: HTTPPageRequest,
+        _ page: @Sendable () async throws -> String
+    ) async -> HTTPPageResponse {
         guard request.path == "/metrics" else { return .plain("404 Not Found", "there is only /metrics\n") }
         do {
-            return PageResponse(try await page(), type: "application/openmetrics-text; version=1.0.0; charset=utf-8")
+            return HTTPPageResponse(
+                try await page(),
+                type: "application/openmetrics-text; version=1.0.0; charset=utf-8"
+            )
         } catch {
             return .plain("500 Internal Server Error", "\(error)\n")
         }

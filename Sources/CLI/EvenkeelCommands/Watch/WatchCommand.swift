@@ -28,7 +28,7 @@ struct WatchCommand: AsyncParsableCommand {
             """
     )
 
-    @OptionGroup(title: "Cluster") var site: ClusterOptions
+    @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     @Option(
         name: .customLong("state-dir"),
@@ -57,20 +57,20 @@ struct WatchCommand: AsyncParsableCommand {
         try await CommandErrorHandler.reporting {
             let retention = try ReportPeriodOptions.parseDuration(keep)
             let server = try metrics.map(MetricsServer.init)
-            let settings = try site.settings()
-            try await site.withBackend(settings) { backend in
-                let cluster = await ClusterName(of: backend, settings)
+            let settings = try clusterOptions.settings()
+            try await clusterOptions.withBackend(settings) { backend in
+                let cluster = await ClusterIdentity(of: backend, settings)
                 let journal = try StateFolder.file(state: state, cluster: cluster)
                 let page = CachedAvailabilityMetrics(
                     journal: journal,
                     cluster: cluster.name,
-                    config: site.config,
+                    config: clusterOptions.config,
                     time: MonotonicWallClock()
                 )
-                let path = ObservationDatabase.path(beside: journal)
+                let path = HealthDatabase.path(beside: journal)
                 let probes = try await probes(settings, backend, path)
                 if let promises = settings.reportSettingsYAML {
-                    let file = try ObservationDatabase.open(path: path)
+                    let file = try HealthDatabase.open(path: path)
                     try await file.save(objectives: promises, at: MonotonicWallClock().now)
                     try file.close()
                 }
@@ -90,7 +90,7 @@ struct WatchCommand: AsyncParsableCommand {
         let cluster = needsCluster ? try await backend.snapshot() : Cluster(nodes: [])
         return try await ActiveProbes.open(
             settings,
-            try SSHAccessResolver(settings, site),
+            try SSHAccessResolver(settings, clusterOptions),
             in: cluster,
             on: backend,
             path: path
@@ -108,9 +108,9 @@ struct WatchCommand: AsyncParsableCommand {
         _ probes: ActiveProbes,
         _ identity: String?
     ) async throws {
-        let file = try ObservationDatabase.open(path: path)
+        let file = try HealthDatabase.open(path: path)
         try StateFolder.claim(path, for: identity)
-        let lock = try ObservationFileLock(observations: path)
+        let lock = try HealthDatabaseLock(observations: path)
         let isQuiet = quiet
         let watcher = HealthWatcher(
             control: backend,
@@ -152,7 +152,7 @@ struct WatchCommand: AsyncParsableCommand {
 }
 
 /// Ensures that only one `evenkeel watch` writes to a file. The kernel releases the lock when its process ends.
-private struct ObservationFileLock: ~Copyable {
+private struct HealthDatabaseLock: ~Copyable {
     private let lock: RunLock
 
     init(observations path: String) throws {

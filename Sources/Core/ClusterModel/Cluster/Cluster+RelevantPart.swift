@@ -5,9 +5,9 @@ extension Cluster {
     /// Unrelated pods on other nodes are removed. Their requests are subtracted from the allocatable resources of their
     /// nodes.
     package func relevantPart(forDraining leaving: Set<String>) -> Cluster {
-        let dependencies = EvictionRelevantPodFilter(to: leaving, in: self)
+        let dependencies = RelatedPodFilter(to: leaving, in: self)
         let areRelevant = mapByTemplate(dependencies.isRelevant)
-        var taken: [String: Resources] = [:]
+        var taken: [String: ResourceAmounts] = [:]
         var kept: [Pod] = []
         for index in pods.indices {
             guard !areRelevant[index], let node = pods[index].node, !leaving.contains(node),
@@ -29,7 +29,7 @@ extension Cluster {
 }
 
 /// Decides which pods on other nodes affect the eviction of the pods on the drained nodes.
-private struct EvictionRelevantPodFilter {
+private struct RelatedPodFilter {
     /// The pods to evict in one namespace, and the PDBs and selectors that matter for them.
     private struct NamespaceRules {
         /// The pods to evict, with only one from each group of equivalent pods.

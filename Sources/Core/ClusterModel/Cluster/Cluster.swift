@@ -3,8 +3,8 @@ package struct Cluster: Hashable, Sendable {
     /// Sorted by name.
     package private(set) var nodes: [Node]
     /// Sorted by namespace and name.
-    package private(set) var pods: [Pod] { didSet { cachedTemplateRanges = SameTemplatePodIndexRanges() } }
-    private(set) var cachedTemplateRanges = SameTemplatePodIndexRanges()
+    package private(set) var pods: [Pod] { didSet { cachedTemplateRanges = PodRangesByTemplate() } }
+    private(set) var cachedTemplateRanges = PodRangesByTemplate()
     package private(set) var workloads: [WorkloadID: Workload]
     /// Sorted by namespace and name.
     package private(set) var budgets: [DisruptionBudget]
@@ -27,7 +27,7 @@ package struct Cluster: Hashable, Sendable {
     /// The admission webhooks with `failurePolicy: Fail`. Empty if the snapshot contains none.
     package var webhooks: [AdmissionWebhook] = []
     /// The ResourceQuotas that limit pods. Empty if the snapshot contains none.
-    package var quotas: [PodQuota] = []
+    package var quotas: [PodResourceQuota] = []
     /// Groups of workloads that together form one service. Each group shares one default disruption limit, which
     /// Evenkeel applies where no PDB exists. Maps each member to its whole group, sorted. Empty in most clusters.
     ///
@@ -38,7 +38,7 @@ package struct Cluster: Hashable, Sendable {
     /// each is grouped with the StatefulSets of its workers.
     package var groupLeaders: Set<WorkloadID> = []
     /// DaemonSets whose pods are selected by a Service.
-    package var servedDaemonSets: Set<WorkloadID> = []
+    package var daemonSetsWithService: Set<WorkloadID> = []
     /// DaemonSets that can be reached from outside of the cluster through a Service.
     package var exposedDaemonSets: Set<WorkloadID> = []
     /// Warnings from reading the snapshot, sorted by text.
@@ -77,7 +77,7 @@ package struct Cluster: Hashable, Sendable {
     var cachedExceededQuotas: [String: [QuotaUsage]]?
     /// Set only in a reduced copy of a cluster, from which pods were removed: the `unavailableComponents` of the full
     /// cluster.
-    var cachedUnavailableComponents: [UnavailableComponent]?
+    var cachedUnavailableComponents: [UnavailableDrainDependency]?
     /// By workload: the HorizontalPodAutoscaler that sets how many pods it has.
     package var autoscalers: [WorkloadID: String] = [:]
     /// The volumes and Services that refer to a node's address or host name, keyed by that address or name.
@@ -112,7 +112,7 @@ package struct Cluster: Hashable, Sendable {
         self.missingKinds = missingKinds
         self.notes = notes.map { ($0, $0.message.description) }.sorted { $0.1 < $1.1 }.map(\.0)
         self.serverVersion = serverVersion
-        cachedTemplateRanges = SameTemplatePodIndexRanges(self.pods)
+        cachedTemplateRanges = PodRangesByTemplate(self.pods)
     }
 
     /// Sorts the pods only if needed. A large cluster's pods arrive sorted, and a copy would double the memory.
@@ -162,7 +162,7 @@ package struct Cluster: Hashable, Sendable {
     package func withPods(_ pods: [Pod]) -> Cluster {
         var other = self
         other.pods = Self.inOrder(pods)
-        other.cachedTemplateRanges = SameTemplatePodIndexRanges(other.pods)
+        other.cachedTemplateRanges = PodRangesByTemplate(other.pods)
         return other
     }
 
@@ -186,7 +186,7 @@ package struct Cluster: Hashable, Sendable {
 
 extension Cluster {
     /// Subtracts these amounts, keyed by node name, from the nodes' allocatable resources.
-    mutating func subtractAllocatable(_ amounts: [String: Resources]) {
+    mutating func subtractAllocatable(_ amounts: [String: ResourceAmounts]) {
         for index in nodes.indices {
             if let amount = amounts[nodes[index].name] { nodes[index].allocatable -= amount }
         }

@@ -20,7 +20,7 @@ package enum ClusterChange: Hashable, Sendable {
     /// The API server on this node now behaves as this Kubernetes version.
     case effectiveServerVersion(node: String, Version)
     /// The complete new list of quotas, sorted by namespace and name.
-    case quotas([PodQuota])
+    case quotas([PodResourceQuota])
 }
 
 extension Cluster {

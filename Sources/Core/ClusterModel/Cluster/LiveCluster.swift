@@ -7,7 +7,7 @@ package struct LiveCluster: Sendable {
     /// The pods of each node, sorted by name. Unscheduled pods have the empty string as key.
     private var pods: [String: [Pod]] = [:]
     private var budgets: [String: [DisruptionBudget]] = [:]
-    private var selections: [BudgetID: BudgetPodCounts] = [:]
+    private var selections: [BudgetID: PDBPodCounts] = [:]
     /// The number of healthy pods of each workload, without batch pods. No entry means zero.
     package private(set) var healthyPods: [WorkloadID: Int] = [:]
     /// The number of unfinished pods of each workload, including terminating ones.
@@ -17,15 +17,15 @@ package struct LiveCluster: Sendable {
     /// For each workload: its pods with an ordinal that are not Ready or are terminating.
     private var unready: [WorkloadID: Set<PodID>] = [:]
     /// For each workload with `minReadySeconds`: the healthy pods that may not have been Ready for that long yet.
-    private var minReadyWaits: [WorkloadID: [PodID: MinReadyWait]] = [:]
+    private var minReadyWaits: [WorkloadID: [PodID: MinReadySecondsTimer]] = [:]
 
-    private struct MinReadyWait: Sendable {
+    private struct MinReadySecondsTimer: Sendable {
         var since: Instant
         var end: Instant
     }
 
     /// Counts of the unfinished pods that a PDB selects.
-    fileprivate struct BudgetPodCounts: Sendable {
+    fileprivate struct PDBPodCounts: Sendable {
         var healthy = 0
         /// The number of pods by workload. The key nil is for pods without a workload.
         var pods: [WorkloadID?: Int] = [:]
@@ -37,7 +37,7 @@ package struct LiveCluster: Sendable {
         snapshot = cluster
         for budget in cluster.budgets {
             budgets[budget.id.namespace, default: []].append(budget)
-            selections[budget.id] = BudgetPodCounts()
+            selections[budget.id] = PDBPodCounts()
         }
         for pod in cluster.pods { addToIndexes(pod) }
     }
@@ -128,7 +128,7 @@ extension LiveCluster {
 
     /// The replica counts of the pods that the PDB selects.
     package func count(under budget: DisruptionBudget) -> ReplicaCount {
-        let selection = selections[budget.id, default: BudgetPodCounts()]
+        let selection = selections[budget.id, default: PDBPodCounts()]
         return selection.pods.reduce(into: ReplicaCount(desired: 0, healthy: selection.healthy)) { count, entry in
             count.desired += entry.key.flatMap { workloads[$0]?.replicas } ?? entry.value
             count.nonTerminating += entry.value - selection.terminating[entry.key, default: 0]
@@ -140,7 +140,7 @@ extension LiveCluster {
     ///
     /// All pods of these workloads are counted, even if the PDB selects only one of them, such as a database primary.
     package func surplus(under budget: DisruptionBudget) -> Int {
-        let selection = selections[budget.id, default: BudgetPodCounts()]
+        let selection = selections[budget.id, default: PDBPodCounts()]
         return selection.pods.keys.reduce(0) { sum, key in
             guard let id = key, let replicas = workloads[id]?.replicas else {
                 return sum - selection.terminating[key, default: 0]
@@ -209,7 +209,7 @@ extension LiveCluster {
                 trackUnready(pod.id, of: workload, isThere: sign > 0)
             }
         }
-        for budget in budgets(of: pod) { selections[budget.id, default: BudgetPodCounts()].add(pod, by: sign) }
+        for budget in budgets(of: pod) { selections[budget.id, default: PDBPodCounts()].add(pod, by: sign) }
     }
 
     private mutating func trackUnready(_ pod: PodID, of workload: WorkloadID, isThere: Bool) {
@@ -224,7 +224,10 @@ extension LiveCluster {
     private mutating func updateAvailability(_ pod: Pod, of workload: WorkloadID, isThere: Bool) {
         let seconds = workloads[workload]?.minReadySeconds ?? 0
         if isThere, seconds > 0, let since = pod.readySince {
-            minReadyWaits[workload, default: [:]][pod.id] = MinReadyWait(since: since, end: since + .seconds(seconds))
+            minReadyWaits[workload, default: [:]][pod.id] = MinReadySecondsTimer(
+                since: since,
+                end: since + .seconds(seconds)
+            )
         } else {
             minReadyWaits[workload]?[pod.id] = nil
         }
@@ -248,13 +251,13 @@ extension LiveCluster {
     }
 
     private mutating func count(_ budget: DisruptionBudget) {
-        var selection = BudgetPodCounts()
+        var selection = PDBPodCounts()
         for pod in snapshot.pods where !pod.isFinished && budget.selects(pod) { selection.add(pod, by: 1) }
         selections[budget.id] = selection
     }
 }
 
-extension LiveCluster.BudgetPodCounts {
+extension LiveCluster.PDBPodCounts {
     fileprivate mutating func add(_ pod: Pod, by sign: Int) {
         if pod.isHealthy { healthy += sign }
         let count = pods[pod.workload, default: 0] + sign

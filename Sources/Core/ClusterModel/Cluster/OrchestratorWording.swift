@@ -82,9 +82,9 @@ package struct OrchestratorWording: Hashable, Sendable, Codable {
 
     /// Missing keys keep their defaults, because older plan files lack some.
     package init(from decoder: any Decoder) throws {
-        let words = try decoder.container(keyedBy: CodingKeys.self)
+        let container = try decoder.container(keyedBy: CodingKeys.self)
         for key in CodingKeys.allCases {
-            if let word = try words.decodeIfPresent(String.self, forKey: key) { self[keyPath: key.word] = word }
+            if let word = try container.decodeIfPresent(String.self, forKey: key) { self[keyPath: key.word] = word }
         }
     }
 }

@@ -11,7 +11,7 @@ package struct ControlPlane: Hashable, Sendable {
         /// Other nodes have a pod of this component, but this node has none.
         case missing
         /// The node reports that its etcd member does not count toward the quorum.
-        case withoutVote(EtcdVoteProblem)
+        case withoutVote(EtcdMemberProblem)
     }
 
     /// The health of each API server, by node.
@@ -35,7 +35,7 @@ extension ControlPlane {
         var servers = Set(pods.servers.keys)
         var declaredMembers: Set<String> = []
         var withoutEtcd: Set<String> = []
-        var voteProblems: [String: EtcdVoteProblem] = [:]
+        var voteProblems: [String: EtcdMemberProblem] = [:]
         for node in cluster.nodes {
             let roles = node.declaredRoles
             if roles.contains(.apiServer) || node.isHost(in: cluster.apiHosts) { servers.insert(node.name) }

@@ -22,7 +22,7 @@ package struct EvictionRiskFinder: Sendable {
     /// By namespace: exceeded quotas, which would reject a replacement pod.
     private let exceededQuotas: [String: [QuotaUsage]]
     private let unavailableWebhooks: [UnavailableWebhook]
-    private let unavailableComponents: [UnavailableComponent]
+    private let unavailableComponents: [UnavailableDrainDependency]
     /// The cluster's volumes, by claim. Only needed to find pods that depend on an unavailable component, so empty if
     /// `unavailableComponents` is empty.
     private let volumes: [ClaimID: Volume]
@@ -94,7 +94,7 @@ package struct EvictionRiskFinder: Sendable {
     /// Reports a local volume without node affinity: the scheduler may put the replacement pod on a node without the
     /// data.
     private func unpinnedVolumeRisk(of pod: Pod) -> EvictionRisk? {
-        let requirements = PodNodeRequirements(of: pod)
+        let requirements = SchedulingRequirements(of: pod)
         guard let volume = pod.firstClaimedVolume(in: unpinnedLocalVolumes),
             nodes.contains(where: { $0.name != pod.node && requirements.mismatch(with: $0, isBack: true) == nil })
         else { return nil }

@@ -1,9 +1,9 @@
 /// The reason why a Kubernetes operator keeps blocking evictions with the PDB that it manages.
-package enum OperatorPDBBlockReason: Hashable, Sendable {
+package enum EvictionBlockReason: Hashable, Sendable {
     /// The operator waits for this pod, which is not healthy.
     case pod(PodID)
     /// The operator's own controller has no healthy pod.
-    case component(UnavailableComponent)
+    case component(UnavailableDrainDependency)
 }
 
 extension Cluster {
@@ -13,8 +13,8 @@ extension Cluster {
     /// - Parameter absent: The controllers and operators that have no healthy pod.
     package func operatorBlocker(
         of budget: DisruptionBudget,
-        without absent: [UnavailableComponent]
-    ) -> OperatorPDBBlockReason? {
+        without absent: [UnavailableDrainDependency]
+    ) -> EvictionBlockReason? {
         guard let manager = budget.managingOperator else { return nil }
         if let program = absent.first(where: { $0.component.relaxes(budgetsOf: manager.name) }) {
             return .component(program)

@@ -9,19 +9,19 @@ package struct CustomNodeMetadata: Hashable, Sendable, Codable {
     /// - Parameter names: The node's name, host name and addresses. A label or annotation with one of these values is
     ///   specific to this machine, and is dropped.
     package init(labels: Labels, taints: [Taint], annotations: Labels = [:], of names: Set<String>) {
-        func isGiven(_ entry: Labels.Element, _ keys: SystemNodeKeys) -> Bool {
+        func isCustom(_ entry: Labels.Element, _ keys: SystemMetadataKeys) -> Bool {
             !keys.contains(entry.key) && !ExternalMaintenance.isMarkerKey(entry.key) && !names.contains(entry.value)
         }
-        self.labels = labels.filter { isGiven($0, .labels) }
+        self.labels = labels.filter { isCustom($0, .labels) }
         self.taints = taints.filter {
-            !SystemNodeKeys.taints.contains($0.key) && !ExternalMaintenance.isMarkerKey($0.key)
+            !SystemMetadataKeys.taints.contains($0.key) && !ExternalMaintenance.isMarkerKey($0.key)
         }
-        self.annotations = annotations.filter { isGiven($0, .annotations) }
+        self.annotations = annotations.filter { isCustom($0, .annotations) }
     }
 
     /// Whether a label describes the machine itself, so that it cannot be copied to another node.
     package static func isMachineSpecific(label key: String) -> Bool {
-        SystemNodeKeys.labels.contains(key) || SystemNodeKeys.topology.contains(key)
+        SystemMetadataKeys.labels.contains(key) || SystemMetadataKeys.topology.contains(key)
     }
 
     /// A copy without the labels that have these keys.
@@ -36,7 +36,7 @@ package struct CustomNodeMetadata: Hashable, Sendable, Codable {
     package func missing(on node: Node, annotations present: Labels = [:]) -> CustomNodeMetadata {
         var missing = self
         missing.labels = labels.filter { key, value in
-            SystemNodeKeys.topology.contains(key) ? node.labels[key] == nil : node.labels[key] != value
+            SystemMetadataKeys.topology.contains(key) ? node.labels[key] == nil : node.labels[key] != value
         }
         missing.taints = taints.filter { !node.taints.contains($0) }
         missing.annotations = annotations.filter { present[$0.key] != $0.value }
@@ -115,7 +115,7 @@ extension Cluster {
         var followers: [Pod] = []
         for pod in pods(on: node) where pod.isDaemon && !pod.isFinished {
             let next = pod.replacement.daemon(on: replacementNode.name)
-            guard PodNodeRequirements(of: next).areMet(by: replacementNode), let workload = next.workload,
+            guard SchedulingRequirements(of: next).areMet(by: replacementNode), let workload = next.workload,
                 known.insert(workload).inserted
             else { continue }
             followers.append(next)

@@ -21,8 +21,8 @@ extension ExternalMaintenance {
             self.idleValues = idleValues
         }
 
-        func matches(_ key: String, _ value: String, _ place: Kind) -> Bool {
-            self.kind == place && key.hasPrefix(self.key) && !idleValues.contains(value)
+        func matches(_ key: String, _ value: String, _ markerKind: Kind) -> Bool {
+            self.kind == markerKind && key.hasPrefix(self.key) && !idleValues.contains(value)
         }
     }
 
@@ -35,25 +35,25 @@ extension ExternalMaintenance {
     /// - Parameter conditions: The reasons of the conditions that are True, by type.
     package init?(labels: Labels, annotations: Labels, taints: [Taint], conditions: [String: String] = [:]) {
         var first: (sign: Int, key: String, value: String)?
-        func look(at key: String, _ value: String, _ place: NodeMarker.Kind) {
-            for sign in Self.markersByFirstByte[key.utf8.first ?? 0, default: []]
-            where Self.markers[sign].matches(key, value, place) {
-                if let first, (first.sign, first.key) <= (sign, key) { continue }
-                first = (sign, key, value)
+        func check(_ key: String, _ value: String, _ markerKind: NodeMarker.Kind) {
+            for markerIndex in Self.markersByFirstByte[key.utf8.first ?? 0, default: []]
+            where Self.markers[markerIndex].matches(key, value, markerKind) {
+                if let first, (first.sign, first.key) <= (markerIndex, key) { continue }
+                first = (markerIndex, key, value)
             }
         }
-        for (key, value) in labels { look(at: key, value, .label) }
-        for (key, value) in annotations { look(at: key, value, .annotation) }
-        for taint in taints { look(at: taint.key, taint.value, .taint) }
-        for (type, reason) in conditions { look(at: type, reason, .condition) }
+        for (key, value) in labels { check(key, value, .label) }
+        for (key, value) in annotations { check(key, value, .annotation) }
+        for taint in taints { check(taint.key, taint.value, .taint) }
+        for (type, reason) in conditions { check(type, reason, .condition) }
         if let first {
-            let sign = Self.markers[first.sign]
+            let markerIndex = Self.markers[first.sign]
             let text = first.value.isEmpty ? first.key : "\(first.key)=\(first.value)"
-            self.init(by: sign.agent, marker: "\(sign.kind) \(text)", state: sign.state)
+            self.init(by: markerIndex.agent, marker: "\(markerIndex.kind) \(text)", state: markerIndex.state)
             return
         }
-        guard let sign = Self.unfinishedConfiguration(annotations) else { return nil }
-        self.init(by: "the machine-config operator", marker: "annotation \(sign)")
+        guard let markerIndex = Self.unfinishedConfiguration(annotations) else { return nil }
+        self.init(by: "the machine-config operator", marker: "annotation \(markerIndex)")
     }
 
     /// Returns the machine-config operator's `desired…` annotation if the node has not applied it yet.
@@ -85,8 +85,8 @@ extension ExternalMaintenance {
     package static func reads(condition type: String) -> Bool { hasMarker(type) { $0 == .condition } }
 
     private static func hasMarker(_ key: String, at isWanted: (NodeMarker.Kind) -> Bool) -> Bool {
-        markersByFirstByte[key.utf8.first ?? 0, default: []].contains { sign in
-            isWanted(markers[sign].kind) && key.hasPrefix(markers[sign].key)
+        markersByFirstByte[key.utf8.first ?? 0, default: []].contains { markerIndex in
+            isWanted(markers[markerIndex].kind) && key.hasPrefix(markers[markerIndex].key)
         }
     }
 

@@ -49,7 +49,7 @@ package struct Node: Hashable, Sendable {
         get { storage[0].notReadySince.value }
         _modify { yield &storage[0].notReadySince.value }
     }
-    package var allocatable: Resources {
+    package var allocatable: ResourceAmounts {
         get { storage[0].allocatable }
         _modify { yield &storage[0].allocatable }
     }
@@ -115,7 +115,7 @@ package struct Node: Hashable, Sendable {
         _modify { yield &storage[0].hasMaintenanceConditions }
     }
     /// Why the node's etcd member does not count toward the quorum, according to the node's conditions.
-    package var voteProblem: EtcdVoteProblem? {
+    package var voteProblem: EtcdMemberProblem? {
         get { storage[0].voteProblem }
         _modify { yield &storage[0].voteProblem }
     }
@@ -150,7 +150,7 @@ package struct Node: Hashable, Sendable {
         unschedulable: Bool = false,
         cordonOwner: String? = nil,
         ready: Bool = true,
-        allocatable: Resources,
+        allocatable: ResourceAmounts,
         kubeletVersion: Version? = nil,
         bootID: String = "",
         address: String? = nil
@@ -199,7 +199,7 @@ private struct NodeStorage: Hashable, Sendable {
     var unschedulable: Bool
     var cordonOwner: String?
     var ready: Bool
-    var allocatable: Resources
+    var allocatable: ResourceAmounts
     var kubeletVersion: Version?
     var bootID: String
     var machineID: String = ""
@@ -214,7 +214,7 @@ private struct NodeStorage: Hashable, Sendable {
     var externalMaintenance: ExternalMaintenance?
     var isKeptFromScaleDown: Bool = false
     var hasMaintenanceConditions: Bool = false
-    var voteProblem: EtcdVoteProblem?
+    var voteProblem: EtcdMemberProblem?
     var attachedVolumes: Int = 0
     var features: Set<String> = []
     var limits: Set<String> = []

@@ -1,7 +1,7 @@
 extension Cluster {
     /// The node's allocatable resources, plus its devices and its storage capacity for new volumes. If both the kubelet
     /// and a driver report a count for a device, the kubelet's count is used.
-    package func totalAllocatable(of node: Node) -> Resources {
+    package func totalAllocatable(of node: Node) -> ResourceAmounts {
         var allocatable = node.allocatable
         if let devices = devices.capacity[node.name] {
             allocatable.extended.merge(devices) { own, driven in own > 0 ? own : driven }
@@ -11,7 +11,7 @@ extension Cluster {
     }
 
     /// The pod's requests, plus its claimed devices and the storage for its new volumes.
-    package func totalRequests(of pod: Pod) -> Resources {
+    package func totalRequests(of pod: Pod) -> ResourceAmounts {
         var requests = pod.requests
         if !devices.claims.isEmpty, let claimed = devices.claims[pod.id] {
             requests.extended.merge(claimed, uniquingKeysWith: max)

@@ -1,7 +1,7 @@
 /// Facts about a cluster that only the checks before an upgrade need.
 package struct PreUpgradeClusterFacts: Hashable, Sendable {
     /// The kinds of upgrade check data that need an extra API request. The raw values are stored in snapshots.
-    package enum SeparatelyFetchedData: String, Hashable, Sendable, CaseIterable {
+    package enum ExtraAPIQuery: String, Hashable, Sendable, CaseIterable {
         case requestedAPIs, configuration
     }
 
@@ -25,7 +25,7 @@ package struct PreUpgradeClusterFacts: Hashable, Sendable {
     /// simulates an upgrade through several versions.
     package var passedMinors: [String: Set<Int>] = [:]
     /// The kinds of data that could not be read from the API, each with the reason.
-    package var unreadParts: [SeparatelyFetchedData: String] = [:]
+    package var unreadParts: [ExtraAPIQuery: String] = [:]
     /// The nodes whose kubelet arguments could not be read over SSH, each with the reason.
     package var unreadNodes: [String: String] = [:]
 

@@ -14,7 +14,7 @@ package struct Volume: Hashable, Sendable {
 
     /// The location of the data of a volume that has only one storage replica. The storage system blocks the drain of
     /// the node with that replica.
-    package enum SingleReplicaLocation: Hashable, Sendable {
+    package enum UnreplicatedDataLocation: Hashable, Sendable {
         /// The volume's only replica may be on any node of the cluster.
         case anywhere
         /// The volume's only replica is on the pod's node, and the pod can run nowhere else.
@@ -46,7 +46,7 @@ package struct Volume: Hashable, Sendable {
     /// The driver that attaches the volume. Nil if there is none, or if it is unknown.
     package var driver: String?
     /// The location of the volume's only replica. Nil if it has several, or if this is unknown.
-    package var onlyReplica: SingleReplicaLocation?
+    package var onlyReplica: UnreplicatedDataLocation?
     /// The configured number of Longhorn replicas, each on a different node. Nil for other volumes.
     package var replicas: Int?
     /// True if the claim allows several nodes to write at once (`ReadWriteMany`).

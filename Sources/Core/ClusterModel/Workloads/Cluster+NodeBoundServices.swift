@@ -89,7 +89,7 @@ extension Cluster {
         let isReached =
             first.isMirror || !first.hostPorts.isEmpty || first.usesHostNetworkOnSelectedNodes
             || receivesExternalTraffic(first)
-            || first.workload.map { servedDaemonSets.contains($0) && !$0.isNodeAgent } ?? false
+            || first.workload.map { daemonSetsWithService.contains($0) && !$0.isNodeAgent } ?? false
         return isReached ? (members.count - 1) / 2 : nil
     }
 }

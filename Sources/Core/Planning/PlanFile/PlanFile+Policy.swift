@@ -4,7 +4,7 @@ import ClusterModel
 /// no limit.
 struct PolicyEntry: Hashable, Codable {
     struct PoolEntry: Hashable, Codable {
-        var selector: SelectorEntry
+        var selector: LabelSelectorEntry
         var maxOut: String
     }
 
@@ -43,7 +43,7 @@ struct PolicyEntry: Hashable, Codable {
         maxOut = "\(policy.maxOut)"
         perZone = policy.perZone.map { "\($0)" }
         if !policy.pools.isEmpty {
-            pools = policy.pools.map { PoolEntry(selector: SelectorEntry($0.selector), maxOut: "\($0.maxOut)") }
+            pools = policy.pools.map { PoolEntry(selector: LabelSelectorEntry($0.selector), maxOut: "\($0.maxOut)") }
         }
         oneZoneAtATime = policy.oneZoneAtATime
         defaultBudget = policy.defaultBudget.map { "\($0)" }
@@ -91,7 +91,7 @@ struct PolicyEntry: Hashable, Codable {
         return CanaryPolicy(nodes: canary.nodes, soak: soak)
     }
 
-    private func readJobs() throws(PlanFileError) -> JobPolicy {
+    private func readJobs() throws(PlanFileError) -> JobDrainPolicy {
         if keepsJobs == true { return .never }
         guard let jobWaitSeconds else { return .evict }
         return .wait(upTo: try readSeconds(jobWaitSeconds, at: "policy.jobWaitSeconds"))

@@ -9,7 +9,7 @@ struct PlanRequestEntry: Hashable, Codable {
     var via: [String]?
     /// If true, workers skip minors although their distribution does not support this.
     var skipsMinors: Bool?
-    var selector: SelectorEntry
+    var selector: LabelSelectorEntry
     var nodes: [String]?
     /// The node to replace. `with` names its replacement.
     var node: String?
@@ -38,7 +38,7 @@ struct PlanRequestEntry: Hashable, Codable {
             self.node = node
             self.with = with
         }
-        selector = SelectorEntry(request.selector)
+        selector = LabelSelectorEntry(request.selector)
         nodes = request.nodeNames
         skippedNodes = request.skippedNodes.isEmpty ? nil : request.skippedNodes
         deleteNode = request.deletesNode ? true : nil

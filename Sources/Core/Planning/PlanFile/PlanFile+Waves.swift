@@ -3,13 +3,13 @@ import KubernetesReleases
 
 /// One element of `waves` in a plan file.
 struct WaveEntry: Hashable, Codable {
-    struct MoveEntry: Hashable, Codable {
+    struct PodMoveEntry: Hashable, Codable {
         var pod: String
         var from: String
         var to: String
     }
 
-    struct BudgetEntry: Hashable, Codable {
+    struct DisruptionBudgetEntry: Hashable, Codable {
         var budget: String
         var evictions: Int
         var allowed: Int
@@ -19,19 +19,24 @@ struct WaveEntry: Hashable, Codable {
     var number: Int
     var rounds: Int
     var nodes: [String]
-    var moves: [MoveEntry]
-    var budgets: [BudgetEntry]
+    var moves: [PodMoveEntry]
+    var budgets: [DisruptionBudgetEntry]
     var version: String?
     var isCanary: Bool?
     var reason: String
 
-    init(_ wave: Wave, moves: [PlannedMove]) {
+    init(_ wave: Wave, moves: [PlannedPodMove]) {
         number = wave.number
         rounds = wave.rounds
         nodes = wave.nodes
-        self.moves = moves.map { MoveEntry(pod: "\($0.pod)", from: $0.from, to: $0.to) }
+        self.moves = moves.map { PodMoveEntry(pod: "\($0.pod)", from: $0.from, to: $0.to) }
         budgets = wave.budgets.map {
-            BudgetEntry(budget: $0.budget, evictions: $0.evictions, allowed: $0.allowed, isDefault: $0.isDefault)
+            DisruptionBudgetEntry(
+                budget: $0.budget,
+                evictions: $0.evictions,
+                allowed: $0.allowed,
+                isDefault: $0.isDefault
+            )
         }
         version = wave.version.map { "\($0)" }
         isCanary = wave.isCanary ? true : nil
@@ -44,8 +49,8 @@ struct WaveEntry: Hashable, Codable {
         number = try container.decode(Int.self, forKey: .number)
         rounds = try container.decodeIfPresent(Int.self, forKey: .rounds) ?? 1
         nodes = try container.decode([String].self, forKey: .nodes)
-        moves = try container.decodeIfPresent([MoveEntry].self, forKey: .moves) ?? []
-        budgets = try container.decodeIfPresent([BudgetEntry].self, forKey: .budgets) ?? []
+        moves = try container.decodeIfPresent([PodMoveEntry].self, forKey: .moves) ?? []
+        budgets = try container.decodeIfPresent([DisruptionBudgetEntry].self, forKey: .budgets) ?? []
         version = try container.decodeIfPresent(String.self, forKey: .version)
         isCanary = try container.decodeIfPresent(Bool.self, forKey: .isCanary)
         reason = try container.decodeIfPresent(String.self, forKey: .reason) ?? ""
@@ -55,10 +60,10 @@ struct WaveEntry: Hashable, Codable {
         for (key, value) in [("number", number), ("rounds", rounds)] where !(1...1_000_000).contains(value) {
             throw .value(at: "\(path).\(key)", found: "\(value)", expected: "a number from 1 to 1000000")
         }
-        var moves: [PlannedMove] = []
+        var moves: [PlannedPodMove] = []
         for (index, move) in self.moves.enumerated() {
             let pod = try podID(move.pod, at: "\(path).moves[\(index)].pod")
-            moves.append(PlannedMove(pod: pod, from: move.from, to: move.to))
+            moves.append(PlannedPodMove(pod: pod, from: move.from, to: move.to))
         }
         return Wave(
             number: number,
@@ -66,7 +71,7 @@ struct WaveEntry: Hashable, Codable {
             nodes: nodes,
             moves: moves,
             budgets: budgets.map {
-                WaveDisruptionBudgetUsage(
+                DisruptionBudgetUsage(
                     budget: $0.budget,
                     evictions: $0.evictions,
                     allowed: $0.allowed,

@@ -15,10 +15,10 @@ package struct PlanFile: Hashable, Sendable, Codable {
     private var nodeUIDs: [String: String]?
     private var campaign: PlanRequestEntry
     private var policy: PolicyEntry
-    private var playbook: AttachedPlaybook?
+    private var playbook: EmbeddedPlaybook?
     private var waves: [WaveEntry]
     private var findings: [FindingEntry]
-    private var bounds: PlanCostLowerBounds
+    private var bounds: MinimumPlanCost
     private var estimate: TimeEstimate?
     private var totals: PlanTotals
 
@@ -67,13 +67,13 @@ package struct PlanFile: Hashable, Sendable, Codable {
         nodeUIDs = try container.decodeIfPresent([String: String].self, forKey: .nodeUIDs)
         campaign = try container.decode(PlanRequestEntry.self, forKey: .campaign)
         policy = try container.decode(PolicyEntry.self, forKey: .policy)
-        playbook = try container.decodeIfPresent(AttachedPlaybook.self, forKey: .playbook)
+        playbook = try container.decodeIfPresent(EmbeddedPlaybook.self, forKey: .playbook)
         waves = try container.decode([WaveEntry].self, forKey: .waves)
         findings = try container.decodeIfPresent([FindingEntry].self, forKey: .findings) ?? []
         // A handwritten plan may omit the keys for the lower bounds, the time estimate and the totals.
         bounds =
-            try container.decodeIfPresent(PlanCostLowerBounds.self, forKey: .bounds)
-            ?? PlanCostLowerBounds(waves: 0, rounds: 0, evictions: 0)
+            try container.decodeIfPresent(MinimumPlanCost.self, forKey: .bounds)
+            ?? MinimumPlanCost(waves: 0, rounds: 0, evictions: 0)
         estimate = try container.decodeIfPresent(TimeEstimate.self, forKey: .estimate)
         totals =
             try container.decodeIfPresent(PlanTotals.self, forKey: .totals)

@@ -36,7 +36,7 @@ package struct PlanExplainer: Sendable {
     }
 
     private func assignments(of name: String, at waveIndices: [Int]) -> [NodeExplanation.AssignedWave] {
-        var state = ProjectedCluster(cluster, request: plan.request)
+        var state = PredictedClusterState(cluster, request: plan.request)
         var result: [NodeExplanation.AssignedWave] = []
         var alternatives: [NodeExplanation.EarlierWave] = []
         var replans = 0
@@ -52,7 +52,7 @@ package struct PlanExplainer: Sendable {
                 )
                 alternatives = []
             } else if let own = waveIndices.first(where: { $0 > index }) {
-                let trial = MoveNodeToEarlierWaveCheck(plan, at: index, adding: name, from: own, in: state.cluster)
+                let trial = EarlierWaveCheck(plan, at: index, adding: name, from: own, in: state.cluster)
                 let verdict = trial.verdict(computesCost: replans < maxReplans)
                 if case .possible = verdict { replans += 1 }
                 alternatives.append(NodeExplanation.EarlierWave(wave: wave.number, verdict: verdict))

@@ -7,14 +7,14 @@ package struct Planner: Sendable {
     private let ownCordons: [Waiver]
     private let policy: MaintenancePolicy
     private let request: PlanRequest
-    private let playbook: AttachedPlaybook?
+    private let playbook: EmbeddedPlaybook?
     private let createdAt: Instant
     private let estimates: DurationEstimates
     /// The maximum number of search strategies to try. In an upgrade over several minor versions, it applies to each
     /// version step.
     package var effort = HopPlanner.defaultEffort
     /// How much information the plan contains besides its waves.
-    package var detail = PlanDetail.everything
+    package var detail = PlanDetailLevel.everything
     /// The findings of the playbook's checks, each about one node. A node with a blocking finding is not drained.
     package var machineFindings: [Finding] = []
     /// If set, the search keeps only candidate plans that pass this verification. See `HopPlanner.draftProof`.
@@ -29,7 +29,7 @@ package struct Planner: Sendable {
         cluster: Cluster,
         policy: MaintenancePolicy,
         request: PlanRequest,
-        playbook: AttachedPlaybook? = nil,
+        playbook: EmbeddedPlaybook? = nil,
         createdAt: Instant,
         estimates: DurationEstimates = DurationEstimates(),
         run: String? = nil
@@ -51,7 +51,7 @@ package struct Planner: Sendable {
     package func plan() -> Plan {
         var plan = planWaves()
         if detail < .everything { return plan }
-        plan.findings += StaleNodePoolAndWaiverCheck(cluster: cluster, request: request, policy: policy, at: createdAt)
+        plan.findings += PlanRequestValidator(cluster: cluster, request: request, policy: policy, at: createdAt)
             .findings(excluding: plan.findings)
         plan.findings += missingPatchFindings(of: plan)
         plan.findings += uninspectedNodeFindings(of: plan)
@@ -147,8 +147,8 @@ package struct Planner: Sendable {
         )
     }
 
-    private func planEachHop(_ hops: [UpgradePath.VersionStep], _ request: PlanRequest) -> VersionStepPlanningState {
-        var progress = VersionStepPlanningState(cluster, policy)
+    private func planEachHop(_ hops: [UpgradePath.VersionStep], _ request: PlanRequest) -> UpgradePlanningState {
+        var progress = UpgradePlanningState(cluster, policy)
         for (index, hop) in hops.enumerated() {
             let isLast = index == hops.count - 1
             let stage = isLast ? request : PlanRequest(purpose: .upgrade(to: hop.version), nodeNames: hop.nodes)
@@ -161,8 +161,8 @@ package struct Planner: Sendable {
 }
 
 /// The hops (version steps of the upgrade) that are already planned, and the simulated cluster after them.
-private struct VersionStepPlanningState {
-    var state: ProjectedCluster
+private struct UpgradePlanningState {
+    var state: PredictedClusterState
     /// The policy for the next version step of the upgrade. Its number of canary nodes is reduced by the canary nodes
     /// that earlier steps have already upgraded.
     var policy: MaintenancePolicy
@@ -171,19 +171,19 @@ private struct VersionStepPlanningState {
     /// The warnings about unused waivers (a waiver is the user's acceptance of a finding). A warning is kept only if
     /// every version step reports it, because another step may need the waiver.
     private var unusedWaivers: Set<Finding>?
-    var bounds = PlanCostLowerBounds(waves: 0, rounds: 0, evictions: 0)
+    var bounds = MinimumPlanCost(waves: 0, rounds: 0, evictions: 0)
     /// The first version step that could not upgrade the whole control plane. Later steps add no waves, and are only
     /// checked for blocking findings.
-    private var blockedHop: BlockedVersionStep?
+    private var blockedHop: BlockedUpgradeStep?
 
-    private struct BlockedVersionStep {
+    private struct BlockedUpgradeStep {
         var version: Version
         /// The control-plane nodes that could not be upgraded.
         var nodes: [String]
     }
 
     init(_ cluster: Cluster, _ policy: MaintenancePolicy) {
-        state = ProjectedCluster(cluster, request: PlanRequest(purpose: .maintenance))
+        state = PredictedClusterState(cluster, request: PlanRequest(purpose: .maintenance))
         self.policy = policy
     }
 
@@ -194,7 +194,7 @@ private struct VersionStepPlanningState {
         } else {
             // The search's lower bounds are exact only for the original pod placement. So `isFirst` is true as long as
             // no earlier version step has moved a pod.
-            let bound = VersionStepCostLowerBounds(part, in: state.cluster, isFirst: waves.allSatisfy(\.moves.isEmpty))
+            let bound = MinimumUpgradeStepCost(part, in: state.cluster, isFirst: waves.allSatisfy(\.moves.isEmpty))
             for var wave in part.waves {
                 wave.number = waves.count + 1
                 waves.append(wave)
@@ -204,7 +204,7 @@ private struct VersionStepPlanningState {
             countCanaries(in: part)
             let planned = Set(part.nodes)
             let left = hop.controlPlane.filter { !planned.contains($0) }
-            blockedHop = left.isEmpty ? nil : BlockedVersionStep(version: hop.version, nodes: left)
+            blockedHop = left.isEmpty ? nil : BlockedUpgradeStep(version: hop.version, nodes: left)
         }
         guard blockedHop != nil else { return }
         // This version step is blocked. Pretend that it succeeded, so that later steps report only their own blocking
@@ -245,13 +245,13 @@ private struct VersionStepPlanningState {
         for finding in more where !found.contains(where: { $0.isDuplicate(of: finding) }) { found.append(finding) }
     }
 
-    private mutating func add(_ more: PlanCostLowerBounds) {
+    private mutating func add(_ more: MinimumPlanCost) {
         bounds.waves += more.waves
         bounds.rounds += more.rounds
         bounds.evictions += more.evictions
     }
 
-    private mutating func holdBack(_ hop: UpgradePath.VersionStep, for halt: BlockedVersionStep) {
+    private mutating func holdBack(_ hop: UpgradePath.VersionStep, for halt: BlockedUpgradeStep) {
         guard let first = halt.nodes.first else { return }
         add(
             hop.nodes.filter { $0 != first }.map { name in
@@ -272,8 +272,8 @@ private struct VersionStepPlanningState {
 
 /// Lower bounds on the waves, eviction rounds and evictions of one version step of an upgrade. They are valid no matter
 /// where earlier steps have moved the pods.
-private struct VersionStepCostLowerBounds {
-    let bounds: PlanCostLowerBounds
+private struct MinimumUpgradeStepCost {
+    let bounds: MinimumPlanCost
 
     init(_ part: Plan, in cluster: Cluster, isFirst: Bool) {
         if isFirst {
@@ -287,6 +287,6 @@ private struct VersionStepCostLowerBounds {
                 && pod.node.map(leaving.contains) == true
         }
         let waves = part.bounds.waves
-        bounds = PlanCostLowerBounds(waves: waves, rounds: waves, evictions: isSpareless ? movable : 0)
+        bounds = MinimumPlanCost(waves: waves, rounds: waves, evictions: isSpareless ? movable : 0)
     }
 }

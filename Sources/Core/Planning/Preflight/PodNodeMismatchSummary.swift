@@ -22,7 +22,7 @@ struct PodNodeMismatchSummary {
     }
 
     private let pod: Pod
-    private let requirements: PodNodeRequirements
+    private let requirements: SchedulingRequirements
     private let wording: OrchestratorWording
     /// True if the drained node returns to service.
     private let returns: Bool
@@ -40,7 +40,7 @@ struct PodNodeMismatchSummary {
     /// - Parameters:
     ///   - home: The index of the pod's current node.
     ///   - returns: Whether that node returns to service.
-    init(_ cluster: Cluster, _ pod: Pod, _ requirements: PodNodeRequirements, on home: Int, returns: Bool) {
+    init(_ cluster: Cluster, _ pod: Pod, _ requirements: SchedulingRequirements, on home: Int, returns: Bool) {
         self.returns = returns
         (self.pod, self.requirements, wording) = (pod, requirements, cluster.wording)
         manager = pod.workload.flatMap { cluster.workloads[$0]?.owner }

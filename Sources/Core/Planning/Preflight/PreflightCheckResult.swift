@@ -11,7 +11,7 @@ struct PreflightCheckResult {
 
     /// These findings go into the plan unchanged. No waiver applies to them.
     var findings: [Finding] = []
-    var obstacles: [PreflightObstacle] = []
+    var obstacles: [DrainObstacle] = []
     /// Nodes to skip regardless of waivers. A finding must give the reason.
     var blockedNodes: [Int] = []
     /// Nodes that are not part of the maintenance at all. Later checks ignore them.
@@ -27,7 +27,7 @@ struct PreflightCheckResult {
 
     mutating func add(_ finding: Finding) { findings.append(finding) }
 
-    mutating func add(_ obstacle: PreflightObstacle) { obstacles.append(obstacle) }
+    mutating func add(_ obstacle: DrainObstacle) { obstacles.append(obstacle) }
 
     /// Skips nodes that must not be upgraded before the given control-plane nodes.
     ///

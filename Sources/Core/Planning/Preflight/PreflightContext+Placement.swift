@@ -144,7 +144,7 @@ extension PreflightContext {
         _ reason: UnschedulableReason,
         searchFailed: Bool = false,
         mayReturn: Bool = true
-    ) -> PreflightObstacle {
+    ) -> DrainObstacle {
         let id = indexed.pod(pod).id
         // Suggest a waiver only if it unblocks the node, and the pod can return there. An earlier wave may have moved
         // the pod, so its present node must admit it too: the waiver is checked against that node.
@@ -155,7 +155,7 @@ extension PreflightContext {
             }
         let waiverHelps =
             indexed.evictionResult[pod] == .mayWaitForNode ? !searchFailed : budgetsAllowWaiting(of: pod, on: node)
-        return PreflightObstacle(
+        return DrainObstacle(
             node: node,
             rule: reason.rule,
             pod: id,

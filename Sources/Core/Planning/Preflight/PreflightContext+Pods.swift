@@ -39,9 +39,9 @@ extension PreflightContext {
     /// - Parameter singlePods: The only pod of each workload.
     func replicatedMembers(among singlePods: [WorkloadID: Int]) -> Set<WorkloadID> {
         if singlePods.isEmpty { return [] }
-        var groups: [Int: [MemberGroupKey: Int]] = [:]
+        var groups: [Int: [ReplicaGroupKey: Int]] = [:]
         for pod in cluster.pods.indices where indexed.flags[pod].contains(.singleReplica) {
-            guard let group = MemberGroupKey(cluster.pods[pod], in: cluster) else { continue }
+            guard let group = ReplicaGroupKey(cluster.pods[pod], in: cluster) else { continue }
             ledger.forEachLimit(of: pod) { if keepsOneMember($0) { groups[$0, default: [:]][group, default: 0] += 1 } }
         }
         return Set(
@@ -66,7 +66,7 @@ extension PreflightContext {
 }
 
 /// The properties that all members of one replicated system share.
-private struct MemberGroupKey: Hashable {
+private struct ReplicaGroupKey: Hashable {
     private var kind: String
     private var manager: OwnerReference?
     /// The first workload of the pod's service group: the single pods behind one Service.

@@ -3,11 +3,11 @@ import ClusterModel
 /// The inputs that all preflight checks share. This is a class only so that checks do not copy its large values.
 final class PreflightContext {
     let indexed: IndexedCluster
-    let ledger: DisruptionBudgetLedger
+    let ledger: DisruptionLimitTable
     let request: PlanRequest
     let waivers: ActiveWaivers
     let estimates: DurationEstimates
-    let playbook: AttachedPlaybook?
+    let playbook: EmbeddedPlaybook?
     /// Unfinished maintenance by other controllers or users, by node name.
     let externalMaintenance: [String: ExternalMaintenance]
     /// The upgrade rules of the cluster's Kubernetes distribution.
@@ -15,11 +15,11 @@ final class PreflightContext {
 
     init(
         indexed: IndexedCluster,
-        ledger: DisruptionBudgetLedger,
+        ledger: DisruptionLimitTable,
         request: PlanRequest,
         waivers: ActiveWaivers,
         estimates: DurationEstimates,
-        playbook: AttachedPlaybook?
+        playbook: EmbeddedPlaybook?
     ) {
         self.indexed = indexed
         self.ledger = ledger

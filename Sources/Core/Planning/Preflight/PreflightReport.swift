@@ -39,7 +39,7 @@ struct PreflightReport {
     }
 
     /// Blocks the node, or turns the obstacle into a warning if a waiver matches.
-    private mutating func add(_ obstacle: PreflightObstacle, in context: PreflightContext) {
+    private mutating func add(_ obstacle: DrainObstacle, in context: PreflightContext) {
         let (rule, node) = (obstacle.rule, context.nodeName(obstacle.node))
         let podSubjects = obstacle.pod.map { context.cluster.pod($0)?.waiverSubjects ?? ["\($0)"] }
         let subjects = obstacle.subjects ?? podSubjects ?? [obstacle.budget?.description ?? node]

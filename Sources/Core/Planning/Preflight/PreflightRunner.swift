@@ -5,10 +5,10 @@ import ClusterModel
 /// Checks also run for nodes that are already blocked, so that the user sees all obstacles at once.
 struct PreflightRunner {
     private let context: PreflightContext
-    private let detail: PlanDetail
+    private let detail: PlanDetailLevel
     private(set) var report: PreflightReport
 
-    init(context: PreflightContext, detail: PlanDetail) {
+    init(context: PreflightContext, detail: PlanDetailLevel) {
         self.context = context
         self.detail = detail
         let nodes = context.cluster.nodes
@@ -20,7 +20,7 @@ struct PreflightRunner {
     /// - Parameter machineFindings: See ``Planner/machineFindings``.
     mutating func runBeforeSearch(machineFindings: [Finding]) {
         run(NodeSelectionCheck(context: context, nodes: nodes))
-        run(SnapshotCheck(context: context), from: .everything)
+        run(SnapshotCompletenessCheck(context: context), from: .everything)
         run(PendingPodsCheck(context: context), from: .everything)
         run(UnknownNodeNameCheck(context: context), from: .everything)
         run(ReplacementNodeCheck(context: context, nodes: nodes))
@@ -28,7 +28,7 @@ struct PreflightRunner {
         run(EtcdMemberRemovalCheck(context: context, nodes: nodes))
         run(ExternalMaintenanceCheck(context: context, nodes: nodes))
         run(NodeDeletionCheck(context: context, blockedNodes: report.blockedNodes))
-        run(NodeAgentCheck(context: context), from: .everything)
+        run(NodePluginReadinessCheck(context: context), from: .everything)
         run(VersionSkewCheck(context: context, nodes: nodes))
         // A run that plans again skips this check: its own upgrade has changed the versions that the cluster shows.
         run(ReleaseChangesCheck(context: context, nodes: nodes), from: .everything)
@@ -38,19 +38,19 @@ struct PreflightRunner {
         run(BarePodCheck(context: context, nodes: nodes))
         run(DoNotEvictCheck(context: context, nodes: nodes))
         run(RunningJobCheck(context: context, nodes: nodes))
-        run(OverlappingBudgetsCheck(context: context, nodes: nodes))
+        run(OverlappingPDBCheck(context: context, nodes: nodes))
         run(UnknownControllerCheck(context: context, nodes: nodes))
         run(CordonTolerationCheck(context: context, nodes: nodes))
         run(SlowShutdownCheck(context: context, nodes: nodes))
         run(EvictionRiskCheck(context: context, nodes: nodes))
         run(DisruptionBudgetCheck(context: context, nodes: nodes))
         run(BrokenPodCheck(context: context, nodes: nodes))
-        run(EmptyBudgetCheck(context: context))
-        run(OperatorBudgetCheck(context: context, nodes: nodes))
+        run(UnusedPDBCheck(context: context))
+        run(OperatorManagedPDBCheck(context: context, nodes: nodes))
         run(UnschedulablePodCheck(context: context, nodes: nodes))
         run(JobBackoffLimitCheck(context: context, nodes: nodes))
         // This check must be the last one, because it needs all obstacles of the control plane.
-        run(ControlPlaneFirstCheck(context: context, earlier: report))
+        run(UpgradeOrderCheck(context: context, earlier: report))
     }
 
     /// Runs the checks that explain the waves that the search has found.
@@ -63,7 +63,7 @@ struct PreflightRunner {
         run(CPUArchitectureCheck(context: context, drainOrder: drainOrder), from: .everything)
         run(SharedVolumeCheck(context: context, drainOrder: drainOrder), from: .everything)
         run(HostPathDataCheck(context: context, drainOrder: drainOrder), from: .everything)
-        run(UnplannedNodeCheck(context: context, search: search, earlier: report))
+        run(UndrainableNodeCheck(context: context, search: search, earlier: report))
         if detail < .everything { return }
 
         report.keepOnly(plannedNodes: planned, in: context)
@@ -74,10 +74,10 @@ struct PreflightRunner {
         run(JobRestartCheck(context: context, nodes: drained))
         run(VirtualMachineRestartCheck(context: context, nodes: drained))
         run(SingleNodeServiceCheck(context: context, nodes: drained))
-        run(NodeAddressCheck(context: context, nodes: drained))
+        run(NodeIPDependencyCheck(context: context, nodes: drained))
         run(SealedVaultCheck(context: context, nodes: drained))
         run(WebhookOutageCheck(context: context, nodes: drained, draft: search.draft))
-        run(WaitingPodCheck(context: context, search: search, earlierFindings: report.findings))
+        run(PodWaitsForNodeCheck(context: context, search: search, earlierFindings: report.findings))
         run(PreemptionCheck(context: context, draft: search.draft, task: search.end.task))
         run(WorkloadOutageCheck(context: context, draft: search.draft))
         run(JobEvictionCountCheck(context: context, draft: search.draft))
@@ -88,7 +88,7 @@ struct PreflightRunner {
 
     private var nodes: [Int] { report.nodes }
 
-    private mutating func run(_ check: some PreflightCheck, from minDetail: PlanDetail = .waves) {
+    private mutating func run(_ check: some PreflightCheck, from minDetail: PlanDetailLevel = .waves) {
         if detail >= minDetail { report.merge(check.run(), in: context) }
     }
 }

@@ -34,17 +34,17 @@ struct UnschedulableDiagnosis {
     private let context: PreflightContext
     private let indexed: IndexedCluster
     private let node: Int
-    private let state: SearchState
+    private let state: WaveSearchState
     private(set) var found: [(pod: Int, reason: UnschedulableReason)] = []
 
     /// - Parameter pods: The pods that are unschedulable when this node is drained alone.
-    init(_ context: PreflightContext, _ node: Int, _ pods: [Int], in state: inout SearchState) {
+    init(_ context: PreflightContext, _ node: Int, _ pods: [Int], in state: inout WaveSearchState) {
         self.context = context
         self.node = node
         indexed = context.indexed
         let broken = pods.isEmpty ? [:] : state.violatedRules(for: node)
         let isOfBudgets = broken.values.contains { $0.contains(.affinity) }
-        let lone = isOfBudgets ? Set(state.unschedulablePods(of: node, ignoring: .rounds)) : []
+        let unschedulableIgnoringRounds = isOfBudgets ? Set(state.unschedulablePods(of: node, ignoring: .rounds)) : []
         self.state = state
         for pod in pods {
             if let permanent = context.permanentReason(for: pod, on: node) {
@@ -54,7 +54,7 @@ struct UnschedulableDiagnosis {
             var rules = broken[pod] ?? .capacity
             // The pod's affinity would be satisfied if all pods could move at once. The PDBs prevent that, so report
             // them as the cause.
-            if rules.contains(.affinity), !lone.contains(pod) { rules = .rounds }
+            if rules.contains(.affinity), !unschedulableIgnoringRounds.contains(pod) { rules = .rounds }
             for (rule, own) in PlacementRules.reportingOrder where rules.contains(own) {
                 found += reasons(of: pod, rule).map { (pod, $0) }
             }

@@ -27,7 +27,7 @@ struct VolumeDiagnosis {
         case nil: break
         }
         let nodes = indexed.cluster.nodes
-        let requirements = PodNodeRequirements(of: pod)
+        let requirements = SchedulingRequirements(of: pod)
         let others = nodes.indices.filter {
             $0 != index && indexed.isSchedulable[$0] && requirements.areMet(by: nodes[$0])
         }

@@ -40,7 +40,7 @@ extension SimulatedScheduler {
         var scheduler = SimulatedScheduler(cluster)
         for (index, wave) in plan.waves.enumerated() {
             let nodes = wave.nodes.compactMap { scheduler.indexed.nodeIndex[$0] }
-            let avoided = plan.policy.steering ? PendingMaintenanceTaintTargets.nodes(of: plan.waves, at: index) : []
+            let avoided = plan.policy.steering ? NodesToTaint.nodes(of: plan.waves, at: index) : []
             scheduler.drain(nodes, avoiding: Set(avoided.compactMap { scheduler.indexed.nodeIndex[$0] }))
             if plan.request.returnsNodes { scheduler.uncordon(nodes) }
         }

@@ -38,15 +38,19 @@ package struct Rebalancer: IteratorProtocol {
     }
 
     /// The next move, assuming that earlier moves went as expected. Nil if no move is worthwhile.
-    package mutating func next() -> PlannedMove? {
+    package mutating func next() -> PlannedPodMove? {
         let nodes = commonNodes.map { ($0, scheduler.utilization($0)) }.sorted { ($1.1, $0.0) < ($0.1, $1.0) }
         guard let emptiest = nodes.last?.1 else { return nil }
         for (node, share) in nodes.prefix(Self.maxSources) where share - emptiest > Self.minGain {
-            guard let (pod, place) = bestMove(from: node) else { continue }
+            guard let (pod, destination) = bestMove(from: node) else { continue }
             scheduler.remove(pod)
-            scheduler.put(pod, on: place)
+            scheduler.put(pod, on: destination)
             let cluster = scheduler.indexed.cluster
-            return PlannedMove(pod: cluster.pods[pod].id, from: cluster.nodes[node].name, to: cluster.nodes[place].name)
+            return PlannedPodMove(
+                pod: cluster.pods[pod].id,
+                from: cluster.nodes[node].name,
+                to: cluster.nodes[destination].name
+            )
         }
         return nil
     }
@@ -59,19 +63,20 @@ package struct Rebalancer: IteratorProtocol {
         for pod in scheduler.indexed.evictablePods[node] where isMovable[pod] && scheduler.nodeOfPod[pod] == node {
             scheduler.remove(pod)
             defer { scheduler.put(pod, on: node) }
-            guard let place = scheduler.selectNode(for: pod), !reducesSpread(pod, from: node, to: place) else {
+            guard let destination = scheduler.selectNode(for: pod), !reducesSpread(pod, from: node, to: destination)
+            else {
                 continue
             }
-            let share = scheduler.utilization(place, with: pod)
+            let share = scheduler.utilization(destination, with: pod)
             let peak = max(scheduler.utilization(node), share)
-            if share <= limit, peak < best?.peak ?? .infinity { best = (pod, place, peak) }
+            if share <= limit, peak < best?.peak ?? .infinity { best = (pod, destination, peak) }
         }
         return best.map { ($0.pod, $0.place) }
     }
 
     /// Whether the move would put more pods of the workload on one node or in one zone.
-    private func reducesSpread(_ pod: Int, from node: Int, to place: Int) -> Bool {
-        let (before, after) = (scheduler.peerCount(of: pod, on: node), scheduler.peerCount(of: pod, on: place))
+    private func reducesSpread(_ pod: Int, from node: Int, to destination: Int) -> Bool {
+        let (before, after) = (scheduler.peerCount(of: pod, on: node), scheduler.peerCount(of: pod, on: destination))
         return after.node > before.node || after.zone > before.zone
     }
 }

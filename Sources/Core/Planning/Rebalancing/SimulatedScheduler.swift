@@ -8,7 +8,7 @@ struct SimulatedScheduler {
     /// Whether each node is currently schedulable. Indexed by node.
     private(set) var isSchedulable: [Bool]
     /// The free capacity, by node and resource.
-    private var free: ResourceTable
+    private var free: ResourceAmountMatrix
     private var relations: InterPodRuleCounts
     private let members: [WorkloadID: [Int]]
 
@@ -65,7 +65,7 @@ struct SimulatedScheduler {
 
     /// The table in which to look up the pod's requests on this node. On a node other than its original one, the pod is
     /// a replacement from the pod template. The template may request other amounts.
-    private func amounts(of pod: Int, on node: Int) -> ResourceTable {
+    private func amounts(of pod: Int, on node: Int) -> ResourceAmountMatrix {
         indexed.initialNode[pod] == node ? indexed.currentRequests : indexed.requests
     }
 

@@ -52,7 +52,7 @@ struct ActiveWaivers: Sendable {
     func waivesLimit(of subject: String) -> Bool { Self.budgetRules.contains { waives($0, [subject]) } }
 
     /// What happens to the pod after its eviction, given the findings that the user has accepted.
-    func evictionResult(of pod: Pod, onNode node: String, returns: Bool) -> EvictionResult {
+    func evictionResult(of pod: Pod, onNode node: String, returns: Bool) -> PodEvictionOutcome {
         if bySubject.isEmpty { return .moves }
         if pod.owner == nil { return waives(.barePod, ["\(pod.id)", node]) ? .notRecreated : .moves }
         guard returns, waivesPlacement else { return .moves }
@@ -62,7 +62,7 @@ struct ActiveWaivers: Sendable {
 }
 
 /// The result of evicting a pod.
-enum EvictionResult: UInt8, Sendable {
+enum PodEvictionOutcome: UInt8, Sendable {
     /// The replacement pod needs another node.
     case moves
     /// If the replacement pod fits nowhere else, it may stay Pending until its own node is back.

@@ -35,7 +35,7 @@ struct DisruptionLimit {
     /// another condition.
     var conditionalOperator: DisruptionBudget.ManagingOperator?
     /// The reason why the Kubernetes operator that manages the PDB will not allow an eviction.
-    var operatorBlocker: OperatorPDBBlockReason?
+    var operatorBlocker: EvictionBlockReason?
     /// A PVC that only one node can mount. It prevents the managing Kubernetes operator from live-migrating the
     /// workload.
     var exclusiveClaim: ClaimID?
@@ -85,9 +85,9 @@ extension DisruptionLimit {
         pods: [Int],
         ended: [Int],
         in cluster: Cluster,
-        without absent: [UnavailableComponent]
+        without absent: [UnavailableDrainDependency]
     ) {
-        let counts = DisruptionLimitPodCounts(pods, in: cluster)
+        let counts = DisruptionPodCounts(pods, in: cluster)
         name = "\(budget.id)"
         subject = name
         self.budget = budget.id
@@ -141,7 +141,7 @@ extension DisruptionLimit {
     /// Creates the limit that Evenkeel applies to a workload without a PDB. It acts like a `maxUnavailable` of `share`.
     /// If several workloads share the limit, their replicas are added up.
     init(_ share: CountOrPercent, of workload: WorkloadID, pods: [Int], in cluster: Cluster) {
-        let counts = DisruptionLimitPodCounts(pods, in: cluster)
+        let counts = DisruptionPodCounts(pods, in: cluster)
         name = cluster.defaultBudgetName(of: workload)
         subject = "\(workload.namespace)/\(workload.name)"
         rule = .maxUnavailable(share)
@@ -192,7 +192,7 @@ extension DisruptionBudget.ManagingOperator {
 }
 
 /// The pod counts of one disruption limit.
-private struct DisruptionLimitPodCounts {
+private struct DisruptionPodCounts {
     /// The sum of the desired replicas of the pods' controllers. Pods without a controller add nothing to the sum.
     var desired = 0
     var healthy = 0

@@ -3,8 +3,8 @@ import ClusterModel
 /// Converts draft waves into plan waves: replaces indices with names, and adds the reason for each wave.
 struct DraftWaveConverter {
     let indexed: IndexedCluster
-    let ledger: DisruptionBudgetLedger
-    let task: DrainTask
+    let ledger: DisruptionLimitTable
+    let task: NodesToDrain
     /// The pods as they exist now. In contrast, `indexed` has the pods as their controllers would recreate them.
     let currentPods: [Pod]
     /// The version to which these waves upgrade their nodes. Nil if the plan is not an upgrade.
@@ -17,7 +17,7 @@ struct DraftWaveConverter {
                 rounds: draft.rounds,
                 nodes: draft.nodes.map(name),
                 moves: EvictionPrioritySorter.ordered(draft.moves, of: currentPods).map {
-                    PlannedMove(pod: indexed.pod($0.pod).id, from: name($0.from), to: name($0.to))
+                    PlannedPodMove(pod: indexed.pod($0.pod).id, from: name($0.from), to: name($0.to))
                 },
                 budgets: draft.evictionsByLimit.map { usage(limit: $0.limit, evictions: $0.evictions) },
                 version: version,
@@ -29,9 +29,9 @@ struct DraftWaveConverter {
 
     private func name(_ node: Int) -> String { indexed.node(node).name }
 
-    private func usage(limit: Int, evictions: Int) -> WaveDisruptionBudgetUsage {
+    private func usage(limit: Int, evictions: Int) -> DisruptionBudgetUsage {
         let limit = ledger.limits[limit]
-        return WaveDisruptionBudgetUsage(
+        return DisruptionBudgetUsage(
             budget: limit.name,
             evictions: evictions,
             allowed: limit.allowed,

@@ -10,10 +10,10 @@ struct ExhaustiveSearch {
     private var seen: Set<SearchPosition> = []
     /// The number of pod placements that may still be tried.
     private var remainingSteps: Int
-    private(set) var best: (draft: PlanDraft, end: SearchState)
-    private let task: DrainTask
+    private(set) var best: (draft: PlanDraft, end: WaveSearchState)
+    private let task: NodesToDrain
 
-    init(start: SearchState, best: (draft: PlanDraft, end: SearchState), remainingSteps: Int) {
+    init(start: WaveSearchState, best: (draft: PlanDraft, end: WaveSearchState), remainingSteps: Int) {
         self.best = best
         self.remainingSteps = remainingSteps
         task = start.task
@@ -22,7 +22,7 @@ struct ExhaustiveSearch {
 
     private var isDone: Bool { remainingSteps <= 0 || best.draft.unplanned.isEmpty }
 
-    private mutating func explore(_ state: SearchState, _ draft: PlanDraft) {
+    private mutating func explore(_ state: WaveSearchState, _ draft: PlanDraft) {
         if draft.unplanned.count < best.draft.unplanned.count {
             best = (draft, state)
             best.draft.workersWait = task.controlPlaneFirst && draft.unplanned.contains { task.servers.contains($0) }
@@ -37,7 +37,7 @@ struct ExhaustiveSearch {
 
     /// The node sets to try as the next wave: single nodes, and also groups of nodes if pods have inter-pod rules.
     /// Control-plane nodes go first, each in its own wave.
-    private func groups(of draft: PlanDraft, _ state: SearchState) -> [[Int]] {
+    private func groups(of draft: PlanDraft, _ state: WaveSearchState) -> [[Int]] {
         let members = draft.unplanned.filter { task.controlPlane.contains($0) }
         let hasWorkersOut = draft.waves.contains { !$0.isControlPlane }
         var groups: [[Int]] = []
@@ -63,13 +63,13 @@ struct ExhaustiveSearch {
         return all.filter { $0.count > 1 }.sorted { ($0.count, $0.first ?? 0) < ($1.count, $1.first ?? 0) }
     }
 
-    private mutating func drain(_ group: [Int], _ state: SearchState, _ draft: PlanDraft) {
+    private mutating func drain(_ group: [Int], _ state: WaveSearchState, _ draft: PlanDraft) {
         var state = state
         state.begin(waveOf: group, rounds: group.map { state.rounds(of: $0) }.max() ?? 1)
         place(from: 0, &state, draft)
     }
 
-    private mutating func place(from index: Int, _ state: inout SearchState, _ draft: PlanDraft) {
+    private mutating func place(from index: Int, _ state: inout WaveSearchState, _ draft: PlanDraft) {
         if index == state.wave.pods.count { return finishWave(state, draft) }
         let pod = state.wave.pods[index]
         for node in state.allTargets(for: pod) {
@@ -81,7 +81,7 @@ struct ExhaustiveSearch {
         }
     }
 
-    private mutating func finishWave(_ state: SearchState, _ draft: PlanDraft) {
+    private mutating func finishWave(_ state: WaveSearchState, _ draft: PlanDraft) {
         guard state.passesWholeWaveChecks(with: []) else { return }
         var state = state
         var draft = draft
@@ -94,7 +94,7 @@ struct ExhaustiveSearch {
     }
 }
 
-extension SearchState {
+extension WaveSearchState {
     /// All possible target nodes for a pod. Nodes that need no further drain come first, and the pod's own node comes
     /// last.
     fileprivate func allTargets(for pod: Int) -> [Int] {

@@ -38,7 +38,7 @@ struct FreeCapacityIndex {
     }
 
     /// Adds or updates the free capacity of a node.
-    mutating func set(_ node: Int, _ free: ResourceTable) {
+    mutating func set(_ node: Int, _ free: ResourceAmountMatrix) {
         for column in 0..<width { change(node, column, to: free[node, column]) }
     }
 
@@ -68,7 +68,7 @@ struct FreeCapacityIndex {
 
     /// Converts a row of `requests` for ``first(from:having:)``. Resources that are not requested match every node in
     /// the index.
-    func query(_ requests: ResourceTable, _ row: Int) -> [Int64] {
+    func query(_ requests: ResourceAmountMatrix, _ row: Int) -> [Int64] {
         (0..<width).map { requests[row, $0] > 0 ? requests[row, $0] : Self.absent + 1 }
     }
 

@@ -8,13 +8,13 @@ package struct HopPlanner: Sendable {
     private let cluster: Cluster
     private let policy: MaintenancePolicy
     private let request: PlanRequest
-    private let playbook: AttachedPlaybook?
+    private let playbook: EmbeddedPlaybook?
     private let createdAt: Instant
     private let estimates: DurationEstimates
     /// The maximum number of search strategies to try.
     package var effort = HopPlanner.defaultEffort
     /// How much information the plan contains besides its waves.
-    package var detail = PlanDetail.everything
+    package var detail = PlanDetailLevel.everything
     /// The findings of the playbook's checks on the nodes. See `Planner.machineFindings`.
     var machineFindings: [Finding] = []
     /// The waivers that let the plan include nodes that its author has already cordoned. See
@@ -35,7 +35,7 @@ package struct HopPlanner: Sendable {
         cluster: Cluster,
         policy: MaintenancePolicy,
         request: PlanRequest,
-        playbook: AttachedPlaybook? = nil,
+        playbook: EmbeddedPlaybook? = nil,
         createdAt: Instant,
         estimates: DurationEstimates = DurationEstimates()
     ) {
@@ -52,7 +52,7 @@ package struct HopPlanner: Sendable {
     package func plan() -> Plan {
         let waivers = ActiveWaivers(policy: policy, moment: createdAt, ownCordons: ownCordons)
         let indexed = IndexedCluster(cluster, waivers: waivers, letsPodsWait: request.letsPodsWait)
-        let ledger = DisruptionBudgetLedger(cluster: cluster, defaultBudget: policy.defaultBudget, waivers: waivers)
+        let ledger = DisruptionLimitTable(cluster: cluster, defaultBudget: policy.defaultBudget, waivers: waivers)
         let context = PreflightContext(
             indexed: indexed,
             ledger: ledger,
@@ -64,7 +64,7 @@ package struct HopPlanner: Sendable {
         var preflight = PreflightRunner(context: context, detail: detail)
         preflight.runBeforeSearch(machineFindings: machineFindings)
         let task = drainTask(for: preflight.report.drainableNodes, indexed)
-        var start = SearchState(indexed: indexed, ledger: ledger, task: task)
+        var start = WaveSearchState(indexed: indexed, ledger: ledger, task: task)
         start.podsWaitingForNode = preflight.report.podsWaitingForNode
         let writer = DraftWaveConverter(
             indexed: indexed,
@@ -85,7 +85,7 @@ package struct HopPlanner: Sendable {
         let settled = Set(planned + draft.unplanned)
         let untriedNodes = task.nodes.filter { !settled.contains($0) }
         preflight.runAfterSearch(WaveSearchOutcome(draft: draft, start: start, end: end, untriedNodes: untriedNodes))
-        let bounds = PlanCostLowerBoundCalculator(
+        let bounds = MinimumCostCalculator(
             indexed: indexed,
             ledger: ledger,
             task: drainTask(for: planned, indexed),
@@ -114,23 +114,23 @@ package struct HopPlanner: Sendable {
                 createdAt: createdAt,
                 waves: writer.waves(draft.waves),
                 findings: [],
-                bounds: PlanCostLowerBounds(waves: 0, rounds: 0, evictions: 0)
+                bounds: MinimumPlanCost(waves: 0, rounds: 0, evictions: 0)
             )
             return draftProof(verifier, plan).isEmpty
         }
     }
 
-    private func drainTask(for nodes: [Int], _ indexed: IndexedCluster) -> DrainTask {
+    private func drainTask(for nodes: [Int], _ indexed: IndexedCluster) -> NodesToDrain {
         let nodes = nodes.sorted()
         let members = nodes.filter(indexed.isControlPlane)
         // Nodes with a database primary go last, so that the primary fails over to a pod that has already moved.
         let controlPlane =
             members.filter { !indexed.primaryNodes.contains($0) } + members.filter { indexed.primaryNodes.contains($0) }
-        return DrainTask(
+        return NodesToDrain(
             servers: controlPlane.filter(indexed.servesAPI),
             etcdNodes: controlPlane.filter { !indexed.servesAPI($0) },
             workers: nodes.filter { !indexed.isControlPlane($0) },
-            limits: WaveMaxUnavailableNodes(policy, cluster),
+            limits: UnavailableNodeLimits(policy, cluster),
             controlPlaneFirst: request.targetVersion != nil,
             leaders: Set(nodes.filter { cluster.leaders.contains(cluster.nodes[$0].name) }),
             primaryNodes: indexed.primaryNodes.intersection(nodes.filter { !indexed.isControlPlane($0) }),

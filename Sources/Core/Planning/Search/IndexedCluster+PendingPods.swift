@@ -19,13 +19,13 @@ extension IndexedCluster {
     }
 }
 
-extension InitialPlacement {
+extension InitialPodPlacement {
     /// Pods without a node that fit on none of the open nodes which they may use.
     func podsPendingForCapacity(
         in cluster: Cluster,
         filters: NodeFilters,
-        requests: ResourceTable,
-        capacity: ResourceTable
+        requests: ResourceAmountMatrix,
+        capacity: ResourceAmountMatrix
     ) -> [Int] {
         initialNode.indices.filter { index in
             guard initialNode[index] == nil else { return false }

@@ -8,12 +8,12 @@ final class IndexedCluster: Sendable {
     /// The resource names, in the order of the table columns.
     let resources: [String]
     /// The allocatable amounts, by node and resource.
-    let capacity: ResourceTable
+    let capacity: ResourceAmountMatrix
     /// The requests of each replacement pod, by pod and resource.
-    let requests: ResourceTable
+    let requests: ResourceAmountMatrix
     /// The requests of each existing pod on its current node, by pod and resource.
-    let currentRequests: ResourceTable
-    let initial: InitialPlacement
+    let currentRequests: ResourceAmountMatrix
+    let initial: InitialPodPlacement
     let podsPendingForCapacity: [Int]
     /// True for each node that is Ready and not cordoned. Indexed by node.
     let isSchedulable: [Bool]
@@ -24,11 +24,11 @@ final class IndexedCluster: Sendable {
     let nodeFilters: NodeFilters
     let relations: InterPodRules
     /// For each pod: what happens after its eviction, such as moving to another node or not being recreated.
-    let evictionResult: [EvictionResult]
+    let evictionResult: [PodEvictionOutcome]
     /// True if the user has accepted, with a waiver, that some pod stays Pending until its own node is back.
     let hasWaivedWaits: Bool
     /// The rare properties of each pod that a plan reports. Indexed by pod.
-    let flags: [PodDrainWarningFlags]
+    let flags: [PodWarningFlags]
     /// The class of each pod. Pods of one class have equal requests and node requirements. Empty in small clusters.
     let equivalenceClass: [Int32]
     /// The nodes that run a primary pod, such as that of a database.
@@ -58,8 +58,8 @@ final class IndexedCluster: Sendable {
         for wanted in fit.requests where !wanted.extended.isEmpty { extended.formUnion(wanted.extended.keys) }
         let names = ["cpu", "memory", "ephemeral-storage", "pods"] + extended.sorted()
         resources = names
-        capacity = ResourceTable(fit.allocatable, names: names)
-        requests = ResourceTable(fit.requests, names: names)
+        capacity = ResourceAmountMatrix(fit.allocatable, names: names)
+        requests = ResourceAmountMatrix(fit.requests, names: names)
         isSchedulable = cluster.nodes.map { $0.ready && !$0.unschedulable }
         controlPlane = cluster.controlPlane
         let zones = Set(cluster.nodes.map { $0.zone ?? "" }).sorted()
@@ -72,7 +72,7 @@ final class IndexedCluster: Sendable {
         let scale = capacity.sums().map { $0 > 0 ? Double(cluster.nodes.count) / Double($0) : 0 }
         self.scale = scale
         size = requests.weighted(by: scale)
-        flags = cluster.mapByTemplate { [workloads = cluster.workloads] in PodDrainWarningFlags($0, among: workloads) }
+        flags = cluster.mapByTemplate { [workloads = cluster.workloads] in PodWarningFlags($0, among: workloads) }
         equivalenceClass =
             cluster.nodes.count > FreeCapacityIndex.linearScanLimit ? Self.equivalenceClass(requests, nodeFilters) : []
         let result = Self.evictionResults(
@@ -85,8 +85,8 @@ final class IndexedCluster: Sendable {
         )
         self.evictionResult = result
         hasWaivedWaits = result.contains(.mayWaitForNode)
-        currentRequests = fit.currentRequests.map { ResourceTable($0, names: names) } ?? requests
-        initial = InitialPlacement(cluster, nodeIndex, currentRequests, relations)
+        currentRequests = fit.currentRequests.map { ResourceAmountMatrix($0, names: names) } ?? requests
+        initial = InitialPodPlacement(cluster, nodeIndex, currentRequests, relations)
         podsPendingForCapacity = initial.podsPendingForCapacity(
             in: cluster,
             filters: nodeFilters,
@@ -106,7 +106,7 @@ final class IndexedCluster: Sendable {
         _ filters: NodeFilters,
         _ nodeIndex: [String: Int],
         letsPodsWait: Bool
-    ) -> [EvictionResult] {
+    ) -> [PodEvictionOutcome] {
         cluster.pods.enumerated().map { index, pod in
             let result = waivers.evictionResult(of: pod, onNode: pod.node ?? "", returns: letsPodsWait)
             guard result == .mayWaitForNode, let home = pod.node.flatMap({ nodeIndex[$0] }) else { return result }
@@ -116,7 +116,7 @@ final class IndexedCluster: Sendable {
         }
     }
 
-    private static func equivalenceClass(_ requests: ResourceTable, _ filters: NodeFilters) -> [Int32] {
+    private static func equivalenceClass(_ requests: ResourceAmountMatrix, _ filters: NodeFilters) -> [Int32] {
         var numbers: [[Int64]: Int32] = [:]
         var last: (key: [Int64], number: Int32) = ([], 0)
         return filters.rules.indices.map { pod in
@@ -149,8 +149,8 @@ final class IndexedCluster: Sendable {
 
     var initialNode: [Int?] { initial.initialNode }
     var evictablePods: [[Int]] { initial.evictablePods }
-    var load: ResourceTable { initial.load }
-    var nodeBoundLoad: ResourceTable { initial.nodeBoundLoad }
+    var load: ResourceAmountMatrix { initial.load }
+    var nodeBoundLoad: ResourceAmountMatrix { initial.nodeBoundLoad }
 }
 
 // MARK: Room that is kept for pods without a place
@@ -165,7 +165,7 @@ extension IndexedCluster {
     }
 
     /// Whether the pod still fits on the node after the capacity for nominated pods is subtracted.
-    func respectsReservations(_ pod: Int, on node: Int, in free: ResourceTable) -> Bool {
+    func respectsReservations(_ pod: Int, on node: Int, in free: ResourceAmountMatrix) -> Bool {
         if initial.nominatedPods[node] == nil { return true }
         return resources.indices.allSatisfy { column in
             let wanted = requests[pod, column]
@@ -175,16 +175,16 @@ extension IndexedCluster {
 }
 
 /// The placement of all pods before the first wave.
-struct InitialPlacement: Sendable {
+struct InitialPodPlacement: Sendable {
     /// The node of each pod. Nil for unscheduled and finished pods.
     private(set) var initialNode: [Int?]
     /// The pods that a drain evicts and that need another node. Indexed by node.
     private(set) var evictablePods: [[Int]]
     /// The requests of all unfinished pods, by node and resource.
-    private(set) var load: ResourceTable
+    private(set) var load: ResourceAmountMatrix
     /// The requests of the pods that stay on a node after a drain, such as DaemonSet pods. Indexed by node and
     /// resource.
-    private(set) var nodeBoundLoad: ResourceTable
+    private(set) var nodeBoundLoad: ResourceAmountMatrix
     /// For each node: the pods that a drain leaves there, such as DaemonSet pods. Lists only pods that take part in
     /// inter-pod rules, such as affinity.
     private(set) var nodeBoundPods: [[Int]]
@@ -203,11 +203,11 @@ struct InitialPlacement: Sendable {
     fileprivate init(
         _ cluster: Cluster,
         _ nodeIndex: [String: Int],
-        _ requests: ResourceTable,
+        _ requests: ResourceAmountMatrix,
         _ relations: InterPodRules
     ) {
         let nodes = cluster.nodes.count
-        load = ResourceTable(rows: nodes, width: requests.width)
+        load = ResourceAmountMatrix(rows: nodes, width: requests.width)
         nodeBoundLoad = load
         initialNode = Array(repeating: nil, count: cluster.pods.count)
         evictablePods = Array(repeating: [], count: nodes)
@@ -230,7 +230,7 @@ struct InitialPlacement: Sendable {
         _ index: Int,
         _ pod: Pod,
         _ node: Int,
-        _ requests: ResourceTable,
+        _ requests: ResourceAmountMatrix,
         _ relations: InterPodRules
     ) {
         initialNode[index] = node

@@ -7,7 +7,7 @@ struct InterPodRuleCounts {
     /// For each topology domain: the number of its nodes that the counter considers. Indexed like `counts`.
     private var eligibleNodes: [Int32]
 
-    init(_ relations: InterPodRules, _ initial: InitialPlacement, nodes: Int) {
+    init(_ relations: InterPodRules, _ initial: InitialPodPlacement, nodes: Int) {
         self.relations = relations
         counts = initial.counts
         totals = initial.totals

@@ -12,7 +12,7 @@ struct InterPodRulesBuilder {
     private var domains: [TopologyDomains] = []
     private var domainNumbers: [String: Int] = [:]
     private var nodeSets: [[Bool]] = []
-    private var setNumbers: [PodNodeRequirements: Int] = [:]
+    private var setNumbers: [SchedulingRequirements: Int] = [:]
     private var width = 0
 
     /// The index of the topology in which each node is its own domain.
@@ -184,7 +184,7 @@ struct InterPodRulesBuilder {
     }
 }
 
-extension PodNodeRequirements {
+extension SchedulingRequirements {
     /// Whether a topology spread constraint includes the node. If the constraint honors taints, a cordon is treated as
     /// a taint.
     fileprivate func isEligibleForSpread(_ node: Node) -> Bool {
@@ -199,7 +199,7 @@ extension InterPodRulesBuilder {
         var namespace: String
         var spread: TopologySpread
         /// The requirements that a node must meet to be included in the topology spread calculation.
-        var nodes: PodNodeRequirements
+        var nodes: SchedulingRequirements
     }
 
     private mutating func addSpread(_ index: PodSelectorIndex) {
@@ -213,7 +213,7 @@ extension InterPodRulesBuilder {
                 row = templateNumbers[index]
                 let pod = cluster.pods[index]
                 own = pod.topologySpread.map { spread in
-                    let nodes = PodNodeRequirements(of: spread, in: pod)
+                    let nodes = SchedulingRequirements(of: spread, in: pod)
                     let constraint = Constraint(namespace: pod.id.namespace, spread: spread, nodes: nodes)
                     let number = numbers[constraint] ?? constraints.count
                     if number == constraints.count {
@@ -252,7 +252,7 @@ extension InterPodRulesBuilder {
         }
     }
 
-    private mutating func nodeSet(_ nodes: PodNodeRequirements) -> Int {
+    private mutating func nodeSet(_ nodes: SchedulingRequirements) -> Int {
         if let known = setNumbers[nodes] { return known }
         nodeSets.append(cluster.nodes.map(nodes.isEligibleForSpread))
         setNumbers[nodes] = nodeSets.count - 1

@@ -2,7 +2,7 @@
 /// many strategies, and keeps the best result.
 struct MultiStrategyWaveSearch {
     let indexed: IndexedCluster
-    let ledger: DisruptionBudgetLedger
+    let ledger: DisruptionLimitTable
     /// The maximum number of strategies to try. Large clusters use fewer.
     var effort: Int
     /// The number of eviction rounds that fit into the drain timeout.
@@ -14,7 +14,7 @@ struct MultiStrategyWaveSearch {
     /// in any other way.
     ///
     /// - Parameter start: The initial placement of the pods. `start.task` names the nodes to drain.
-    func best(from start: SearchState) -> (draft: PlanDraft, end: SearchState) {
+    func best(from start: WaveSearchState) -> (draft: PlanDraft, end: WaveSearchState) {
         let found = searchUnmerged(from: start)
         var start = start
         start.podsWaitingForNode = found.end.podsWaitingForNode
@@ -24,19 +24,21 @@ struct MultiStrategyWaveSearch {
         return validated(withFullNodesFirst(merged, from: ready)) ?? merged
     }
 
-    private func validated(_ found: (draft: PlanDraft, end: SearchState)?) -> (draft: PlanDraft, end: SearchState)? {
+    private func validated(
+        _ found: (draft: PlanDraft, end: WaveSearchState)?
+    ) -> (draft: PlanDraft, end: WaveSearchState)? {
         found.flatMap { isValid($0.draft) ? $0 : nil }
     }
 
     /// Moves heavily loaded nodes to earlier waves. During a run, the real pod placement drifts from the plan. In a
     /// nearly full cluster, the pods of such a node may no longer fit at the end.
     private func withFullNodesFirst(
-        _ found: (draft: PlanDraft, end: SearchState),
-        from ready: SearchState
-    ) -> (draft: PlanDraft, end: SearchState) {
+        _ found: (draft: PlanDraft, end: WaveSearchState),
+        from ready: WaveSearchState
+    ) -> (draft: PlanDraft, end: WaveSearchState) {
         let pods = ready.task.nodes.reduce(0) { $0 + ready.podsOnNode[$1].count }
         if pods > Self.largeClusterPods { return found }
-        let bounds = PlanCostLowerBoundCalculator(
+        let bounds = MinimumCostCalculator(
             indexed: indexed,
             ledger: ledger,
             task: ready.task,
@@ -50,7 +52,7 @@ struct MultiStrategyWaveSearch {
 
     /// The best candidate plan before `WaveMerger` combines waves. Each wave has only as many eviction rounds as its
     /// slowest node needs.
-    private func searchUnmerged(from start: SearchState) -> (draft: PlanDraft, end: SearchState) {
+    private func searchUnmerged(from start: WaveSearchState) -> (draft: PlanDraft, end: WaveSearchState) {
         var start = start
         var found = search(from: start)
         for _ in 0..<Self.maxWaitingRetries where !found.draft.unplanned.isEmpty {
@@ -66,9 +68,9 @@ struct MultiStrategyWaveSearch {
     /// Searches again, and lets almost any evicted pod stay Pending until its own node is back. Tiny clusters may have
     /// no other solution.
     private func withAnyPodWaiting(
-        _ found: (draft: PlanDraft, end: SearchState),
-        from start: SearchState
-    ) -> (draft: PlanDraft, end: SearchState) {
+        _ found: (draft: PlanDraft, end: WaveSearchState),
+        from start: WaveSearchState
+    ) -> (draft: PlanDraft, end: WaveSearchState) {
         var start = start
         for node in start.task.nodes {
             let pods = start.podsOnNode[node].filter {
@@ -87,8 +89,11 @@ struct MultiStrategyWaveSearch {
 
     /// - Parameter known: The result of an earlier search, in which fewer pods were allowed to stay Pending until their
     ///   node is back. In a large cluster, only the strategy of that result is tried again.
-    private func search(from start: SearchState, like known: PlanDraft? = nil) -> (draft: PlanDraft, end: SearchState) {
-        let bounds = PlanCostLowerBoundCalculator(
+    private func search(
+        from start: WaveSearchState,
+        like known: PlanDraft? = nil
+    ) -> (draft: PlanDraft, end: WaveSearchState) {
+        let bounds = MinimumCostCalculator(
             indexed: indexed,
             ledger: ledger,
             task: start.task,
@@ -96,7 +101,7 @@ struct MultiStrategyWaveSearch {
         )
         let pods = start.task.nodes.reduce(0) { $0 + start.podsOnNode[$1].count }
         let isBig = pods > Self.largeClusterPods
-        var best: (draft: PlanDraft, end: SearchState)?
+        var best: (draft: PlanDraft, end: WaveSearchState)?
         let all = SearchStrategy.all(pods: pods, nodes: start.phase.count, effort: effort)
         let styles = isBig ? known?.strategy.map { [$0] } ?? all : all
         var tries = 0
@@ -124,20 +129,20 @@ struct MultiStrategyWaveSearch {
     private static let triesPerNode = 20
 
     private func searchedExhaustively(
-        _ found: (draft: PlanDraft, end: SearchState),
-        from start: SearchState,
+        _ found: (draft: PlanDraft, end: WaveSearchState),
+        from start: WaveSearchState,
         pods: Int
-    ) -> (draft: PlanDraft, end: SearchState) {
+    ) -> (draft: PlanDraft, end: WaveSearchState) {
         if pods > 24 || start.task.nodes.count > 8 { return found }
         return validated(ExhaustiveSearch(start: start, best: found, remainingSteps: 4_000).best) ?? found
     }
 
     private func improved(
-        _ found: (draft: PlanDraft, end: SearchState),
-        from start: SearchState,
-        _ bounds: PlanCostLowerBoundCalculator,
+        _ found: (draft: PlanDraft, end: WaveSearchState),
+        from start: WaveSearchState,
+        _ bounds: MinimumCostCalculator,
         pods: Int
-    ) -> (draft: PlanDraft, end: SearchState) {
+    ) -> (draft: PlanDraft, end: WaveSearchState) {
         let ready = stateAfterControlPlane(found.draft, from: start)
         let steps = min(8 * effort, 1_500_000 / (pods + 10 * start.phase.count))
         var improvement = WaveOptimizer(found.draft, end: found.end, from: ready, bounds: bounds, remainingSteps: steps)
@@ -147,7 +152,7 @@ struct MultiStrategyWaveSearch {
     }
 
     /// The state after the draft's control-plane waves.
-    private func stateAfterControlPlane(_ draft: PlanDraft, from start: SearchState) -> SearchState {
+    private func stateAfterControlPlane(_ draft: PlanDraft, from start: WaveSearchState) -> WaveSearchState {
         var ready = start
         for wave in draft.waves where wave.isControlPlane { ready.replay(wave) }
         return ready

@@ -4,7 +4,7 @@ import ClusterModel
 /// result.
 struct NodeFilters: Sendable {
     private struct RuleSet: Hashable {
-        var requirements: PodNodeRequirements
+        var requirements: SchedulingRequirements
         /// True if a claim is missing, unbound, or in exclusive use by another pod.
         var hasClaimProblem: Bool
 
@@ -36,7 +36,7 @@ struct NodeFilters: Sendable {
             known = pod.claims.isEmpty && images.isUniform ? rows[index] : -1
             let volumes = pod.claims.isEmpty || pod.isFinished ? [] : cluster.volumes(of: pod)
             let key = RuleSet(
-                requirements: PodNodeRequirements(of: pod, images: images.requirements(of: pod), volumes: volumes),
+                requirements: SchedulingRequirements(of: pod, images: images.requirements(of: pod), volumes: volumes),
                 hasClaimProblem: !pod.claims.isEmpty && claims.problem(of: pod) != nil
             )
             if let last, last.rules == key { return last.number }
@@ -75,7 +75,7 @@ struct NodeFilters: Sendable {
 
     func admits(_ pod: Int, on node: Int) -> Bool { admits[Int(rules[pod]) * width + node] }
 
-    func requirements(of pod: Int) -> PodNodeRequirements { distinct[Int(rules[pod])].requirements }
+    func requirements(of pod: Int) -> SchedulingRequirements { distinct[Int(rules[pod])].requirements }
 
     /// A node that the scheduler would accept, but on which the pod cannot start. Nil if there is none.
     func misschedulingNode(for pod: Int) -> Int? { misschedulingNodes[rules[pod]] }

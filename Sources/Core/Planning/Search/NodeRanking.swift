@@ -7,20 +7,23 @@ struct NodeRanking {
     /// by `SearchStrategy.noise`.
     let noise: [Double]
 
-    init(_ state: SearchState, style: SearchStrategy) {
+    init(_ state: WaveSearchState, style: SearchStrategy) {
         pressure = Array(repeating: 0, count: state.ledger.limits.count)
-        var generator = SeededGenerator(seed: style.seed)
+        var generator = SeededRandomGenerator(seed: style.seed)
         noise = state.phase.map { _ in style.noise * (generator.fraction() - 0.5) }
     }
 
-    mutating func order(_ waiting: [Int], in state: SearchState) -> [Int] {
+    mutating func order(_ waiting: [Int], in state: WaveSearchState) -> [Int] {
         for limit in pressure.indices { pressure[limit] = 0 }
         for node in waiting {
             for need in state.limitUsage[node] { pressure[need.limit] += share(need, state) }
         }
-        let most = pressure.max() ?? 0
+        let maxPressure = pressure.max() ?? 0
         let keyed = waiting.map { node in
-            (node: node, rounds: state.rounds(of: node), weight: weight(of: node, in: state, most: max(most, 1)))
+            (
+                node: node, rounds: state.rounds(of: node),
+                weight: weight(of: node, in: state, maxPressure: max(maxPressure, 1))
+            )
         }
         let order = keyed.sorted { left, right in
             (right.rounds, right.weight, left.node) < (left.rounds, left.weight, right.node)
@@ -30,20 +33,20 @@ struct NodeRanking {
     }
 
     /// The highest number of eviction rounds that any disruption limit of the node's pods still needs.
-    func pressure(of node: Int, in state: SearchState) -> Double {
+    func pressure(of node: Int, in state: WaveSearchState) -> Double {
         state.limitUsage[node].reduce(0) { max($0, pressure[$1.limit]) }
     }
 
-    private func weight(of node: Int, in state: SearchState, most: Double) -> Double {
+    private func weight(of node: Int, in state: WaveSearchState, maxPressure: Double) -> Double {
         var sum = 0.0
         for need in state.limitUsage[node] {
-            let tightness = pressure[need.limit] / most
+            let tightness = pressure[need.limit] / maxPressure
             sum += share(need, state) * tightness * tightness * tightness
         }
         return sum * (1 + noise[node]) + Double(state.podsOnNode[node].count) / 1000 + max(0, noise[node]) / 10
     }
 
-    private func share(_ need: SearchState.DisruptionLimitUsage, _ state: SearchState) -> Double {
+    private func share(_ need: WaveSearchState.DisruptionLimitUsage, _ state: WaveSearchState) -> Double {
         Double(need.evictions) / Double(max(1, state.ledger.allowed[need.limit]))
     }
 }

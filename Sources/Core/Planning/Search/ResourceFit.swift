@@ -6,11 +6,11 @@ import ClusterModel
 /// one slot for each pod.
 struct ResourceFit {
     /// Indexed by node.
-    let allocatable: [Resources]
+    let allocatable: [ResourceAmounts]
     /// The requests of each replacement pod. Indexed by pod.
-    let requests: [Resources]
+    let requests: [ResourceAmounts]
     /// The requests of each existing pod on its current node. Nil if they equal `requests`.
-    let currentRequests: [Resources]?
+    let currentRequests: [ResourceAmounts]?
 
     /// - Parameters:
     ///   - cluster: The cluster with its current pods.
@@ -54,16 +54,16 @@ struct ResourceFit {
     private static func adding(
         _ drivers: Set<String>,
         of cluster: Cluster,
-        to requests: [Resources],
+        to requests: [ResourceAmounts],
         isOnce: (Volume) -> Bool
-    ) -> [Resources] {
+    ) -> [ResourceAmounts] {
         var requests = requests
-        var counted: Set<PlacedVolume> = []
+        var counted: Set<VolumeOnNode> = []
         for index in cluster.podIndices(whereTemplate: \.mountsVolumes) where !cluster.pods[index].isFinished {
             let pod = cluster.pods[index]
             for volume in Set(cluster.volumes(of: pod)) {
                 guard let driver = volume.driver, drivers.contains(driver) else { continue }
-                let key = PlacedVolume(volume, on: pod.node)
+                let key = VolumeOnNode(volume, on: pod.node)
                 if isOnce(volume), !counted.insert(key).inserted { continue }
                 requests[index].extended[resource(of: driver), default: 0] += 1
             }
@@ -84,7 +84,7 @@ extension Cluster {
 }
 
 /// A volume on a node. A PVC that is not yet bound is treated as a separate volume.
-private struct PlacedVolume: Hashable {
+private struct VolumeOnNode: Hashable {
     var volume: String
     var node: String?
 

@@ -12,7 +12,7 @@ struct WaveAssignment {
     }
 
     /// Makes a small random change. Returns the first affected wave, or nil if the chosen change is not possible.
-    mutating func mutate(_ generator: inout SeededGenerator) -> Int? {
+    mutating func mutate(_ generator: inout SeededRandomGenerator) -> Int? {
         // A cluster may have no workers at all.
         if waves.isEmpty { return nil }
         let count = waves.count
@@ -46,7 +46,7 @@ struct WaveAssignment {
     }
 
     /// Removes a wave, and spreads its nodes randomly over the other waves.
-    mutating func removeWave(_ wave: Int, _ generator: inout SeededGenerator) {
+    mutating func removeWave(_ wave: Int, _ generator: inout SeededRandomGenerator) {
         let nodes = waves.remove(at: wave)
         seeds.remove(at: wave)
         if waves.isEmpty { return waves = [nodes] }
@@ -54,7 +54,7 @@ struct WaveAssignment {
     }
 }
 
-extension SeededGenerator {
+extension SeededRandomGenerator {
     /// A random number in `0..<bound`. The bound must be positive.
     mutating func randomIndex(_ bound: Int) -> Int { Int(next() % UInt64(bound)) }
 }
@@ -62,9 +62,9 @@ extension SeededGenerator {
 /// The result of simulating a wave assignment.
 struct WaveAssignmentResult {
     /// The state at the start of each wave.
-    var starts: [SearchState]
+    var starts: [WaveSearchState]
     var waves: [DraftWave]
-    var end: SearchState
+    var end: WaveSearchState
     /// The nodes that fit into none of the waves.
     var unplanned: [Int]
 

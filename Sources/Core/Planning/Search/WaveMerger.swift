@@ -5,7 +5,7 @@
 struct WaveMerger {
     let draft: PlanDraft
     /// The state after the control-plane waves.
-    let start: SearchState
+    let start: WaveSearchState
     /// The number of eviction rounds that fit into the drain timeout.
     let maxRounds: Int
 
@@ -24,14 +24,14 @@ struct WaveMerger {
 
     /// A candidate plan with the same nodes in fewer waves. Nil if merging costs too much. The eviction rounds may grow
     /// by at most 5%. The evictions may grow by 1%, or by one for each saved wave if that is more.
-    func merged() -> (draft: PlanDraft, end: SearchState)? {
+    func merged() -> (draft: PlanDraft, end: WaveSearchState)? {
         let found = [true, false].compactMap { merged(asDrafted: $0) }
         return found.min { $0.draft.cost < $1.draft.cost }
     }
 
     /// - Parameter asDrafted: If true, the waves before the first merge keep their original pod moves. Later waves then
     ///   start from the pod placement for which they were planned.
-    private func merged(asDrafted: Bool) -> (draft: PlanDraft, end: SearchState)? {
+    private func merged(asDrafted: Bool) -> (draft: PlanDraft, end: WaveSearchState)? {
         var result = draft
         result.waves = draft.waves.filter(\.isControlPlane)
         var parts = draft.waves.filter { !$0.isControlPlane }
@@ -60,11 +60,11 @@ struct WaveMerger {
     ///   can then be reused.
     private func nextWave(
         _ parts: inout [DraftWave],
-        _ state: inout SearchState,
+        _ state: inout WaveSearchState,
         _ isAsDrafted: Bool
     ) -> DraftWave? {
         var chosen: [Int] = []
-        var best: (wave: DraftWave, end: SearchState)?
+        var best: (wave: DraftWave, end: WaveSearchState)?
         for index in parts.indices {
             let together = (chosen + [index]).map { parts[$0] }
             if !chosen.isEmpty, !mayMerge(together) { continue }
@@ -90,8 +90,8 @@ struct WaveMerger {
     /// `part` as a separate wave afterwards.
     private func costsMoves(
         _ wave: DraftWave,
-        _ end: SearchState,
-        beyond others: (wave: DraftWave, end: SearchState)?,
+        _ end: WaveSearchState,
+        beyond others: (wave: DraftWave, end: WaveSearchState)?,
         _ part: DraftWave
     ) -> Bool {
         guard let others else { return false }
@@ -101,7 +101,7 @@ struct WaveMerger {
     }
 }
 
-extension SearchState {
+extension WaveSearchState {
     /// The number of the wave's pods that move to nodes that are drained later.
     fileprivate func doubleMoves(_ wave: DraftWave) -> Int { wave.moves.count { phase[$0.to] == .pending } }
 

@@ -1,14 +1,14 @@
 /// Improves a draft by moving workers between waves (simulated annealing). Aims first for fewer waves, then for fewer
 /// evictions.
 struct WaveOptimizer {
-    let start: SearchState
+    let start: WaveSearchState
     private let controlPlane: [DraftWave]
     private let unplannedControlPlane: [Int]
-    private let bounds: PlanCostLowerBoundCalculator
-    var generator = SeededGenerator(seed: 42)
+    private let bounds: MinimumCostCalculator
+    var generator = SeededRandomGenerator(seed: 42)
     /// The number of assignments that may still be simulated.
     var remainingSteps: Int
-    var best: (draft: PlanDraft, end: SearchState)
+    var best: (draft: PlanDraft, end: WaveSearchState)
     /// A better draft is kept only if it passes this check.
     var isValid: (PlanDraft) -> Bool = { _ in true }
 
@@ -16,9 +16,9 @@ struct WaveOptimizer {
     /// simulations.
     init(
         _ draft: PlanDraft,
-        end: SearchState,
-        from start: SearchState,
-        bounds: PlanCostLowerBoundCalculator,
+        end: WaveSearchState,
+        from start: WaveSearchState,
+        bounds: MinimumCostCalculator,
         remainingSteps: Int
     ) {
         self.start = start
@@ -176,15 +176,15 @@ struct WaveOptimizer {
 
     /// Sorts the nodes so that those with the most eviction rounds come first. The slowest node decides how many rounds
     /// the wave has.
-    private func order(_ nodes: [Int], in state: SearchState) -> [Int] {
+    private func order(_ nodes: [Int], in state: WaveSearchState) -> [Int] {
         if nodes.count < 2 { return nodes }
         let keyed = nodes.enumerated().map { (rounds: state.rounds(of: $1), place: $0, node: $1) }
         return keyed.sorted { ($1.rounds, $0.place) < ($0.rounds, $1.place) }.map(\.node)
     }
 
     /// - Returns: The nodes that could not be added.
-    private func build(_ nodes: [Int], upTo maxNodes: Int, _ seed: UInt64, _ state: inout SearchState) -> [Int] {
-        let options = SearchState.PlacementOptions(noise: seed == 0 ? 0 : 0.5, seed: seed)
+    private func build(_ nodes: [Int], upTo maxNodes: Int, _ seed: UInt64, _ state: inout WaveSearchState) -> [Int] {
+        let options = WaveSearchState.PlacementOptions(noise: seed == 0 ? 0 : 0.5, seed: seed)
         var refused: [Int] = []
         for node in nodes {
             if state.wave.nodes.count >= maxNodes || !state.mayJoin(node) || !state.join(node, options) {

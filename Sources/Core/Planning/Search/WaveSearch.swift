@@ -3,16 +3,16 @@ import ClusterModel
 /// Builds the waves one after another, with one search strategy.
 struct WaveSearch {
     private let strategy: SearchStrategy
-    private let task: DrainTask
+    private let task: NodesToDrain
     private let indexed: IndexedCluster
-    private var state: SearchState
+    private var state: WaveSearchState
     private var pending: [Int]
     private var ranking: NodeRanking
     private var draft = PlanDraft()
     /// The search gives up when it needs more waves than this.
     private let maxWaves: Int
 
-    init(start: SearchState, strategy: SearchStrategy, maxWaves: Int) {
+    init(start: WaveSearchState, strategy: SearchStrategy, maxWaves: Int) {
         self.strategy = strategy
         self.maxWaves = maxWaves
         task = start.task
@@ -24,7 +24,7 @@ struct WaveSearch {
     }
 
     /// - Returns: The draft and the final state. Nil if the draft needs more than `maxWaves`.
-    mutating func run() -> (PlanDraft, SearchState)? {
+    mutating func run() -> (PlanDraft, WaveSearchState)? {
         rank()
         planControlPlane()
         if task.controlPlaneFirst && hasUnplannedServer {
@@ -68,7 +68,7 @@ struct WaveSearch {
         while true {
             let before = remaining.count
             remaining = remaining.filter { node in
-                guard state.join(node, SearchState.PlacementOptions(allowsExtraRounds: true)) else { return true }
+                guard state.join(node, WaveSearchState.PlacementOptions(allowsExtraRounds: true)) else { return true }
                 draft.waves.append(state.finish(isControlPlane: true))
                 return false
             }
@@ -89,28 +89,43 @@ struct WaveSearch {
         let defersDoubleMoves = strategy.defersDoubleMoves && maxWaves < .max
         let candidates = candidateNodes(upTo: limit)
         if let opening = preferredNodes(of: candidates) {
-            fill(from: opening, SearchState.PlacementOptions(), maxFailures: .max, upTo: defersDoubleMoves ? 1 : limit)
+            fill(
+                from: opening,
+                WaveSearchState.PlacementOptions(),
+                maxFailures: .max,
+                upTo: defersDoubleMoves ? 1 : limit
+            )
             if defersDoubleMoves {
-                fill(from: opening, SearchState.PlacementOptions(), maxFailures: .max, upTo: min(limit, nodesNeeded))
+                fill(
+                    from: opening,
+                    WaveSearchState.PlacementOptions(),
+                    maxFailures: .max,
+                    upTo: min(limit, nodesNeeded)
+                )
             }
         } else if strategy.prefersSingleMoves {
             fillWithSingleMoves(from: candidates, upTo: limit)
         }
         if state.wave.nodes.isEmpty {
-            fill(from: candidates, SearchState.PlacementOptions(), maxFailures: maxFailures, upTo: 1)
+            fill(from: candidates, WaveSearchState.PlacementOptions(), maxFailures: maxFailures, upTo: 1)
         }
         let maxNodes = defersDoubleMoves ? min(limit, nodesNeeded) : limit
-        fill(from: candidates, SearchState.PlacementOptions(), maxFailures: maxFailures, upTo: maxNodes)
+        fill(from: candidates, WaveSearchState.PlacementOptions(), maxFailures: maxFailures, upTo: maxNodes)
         if strategy.allowsExtraRounds {
             fill(
                 from: candidates,
-                SearchState.PlacementOptions(allowsExtraRounds: true),
+                WaveSearchState.PlacementOptions(allowsExtraRounds: true),
                 maxFailures: maxFailures,
                 upTo: maxNodes
             )
         }
         if state.wave.nodes.isEmpty {
-            fill(from: pending, SearchState.PlacementOptions(allowsExtraRounds: true), maxFailures: 0, upTo: maxNodes)
+            fill(
+                from: pending,
+                WaveSearchState.PlacementOptions(allowsExtraRounds: true),
+                maxFailures: 0,
+                upTo: maxNodes
+            )
         }
         if state.wave.nodes.isEmpty { startTogether(upTo: limit) }
         return state.wave.nodes.isEmpty ? nil : state.finish(isControlPlane: false, isCanary: isCanary)
@@ -128,9 +143,9 @@ struct WaveSearch {
     /// affinity.
     private mutating func startTogether(upTo limit: Int) {
         if indexed.relations.isEmpty || limit < 2 || pending.count > 200 { return }
-        for group in MustDrainTogetherNodeFinder.groups(of: pending, in: state, upTo: limit)
+        for group in InterdependentNodeFinder.groups(of: pending, in: state, upTo: limit)
         where state.mayJoin(together: group) {
-            if state.join(group, SearchState.PlacementOptions(allowsExtraRounds: true)) { return }
+            if state.join(group, WaveSearchState.PlacementOptions(allowsExtraRounds: true)) { return }
         }
     }
 
@@ -172,7 +187,7 @@ struct WaveSearch {
         var failures = 0
         for node in candidates where state.phase[node] == .pending && state.mayJoin(node) {
             let isUrgent = ranking.pressure(of: node, in: state) >= Double(wavesLeft)
-            if state.join(node, SearchState.PlacementOptions(settledOnly: !isUrgent)) {
+            if state.join(node, WaveSearchState.PlacementOptions(settledOnly: !isUrgent)) {
                 if state.wave.nodes.count >= maxNodes { return }
             } else {
                 failures += 1
@@ -184,7 +199,7 @@ struct WaveSearch {
     /// Adds nodes to the wave until it is full. Once the wave has a node, gives up after too many failed attempts.
     private mutating func fill(
         from nodes: [Int],
-        _ options: SearchState.PlacementOptions,
+        _ options: WaveSearchState.PlacementOptions,
         maxFailures: Int,
         upTo maxNodes: Int
     ) {

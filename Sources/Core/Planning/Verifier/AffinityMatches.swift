@@ -26,9 +26,11 @@ struct AffinityMatches {
 
     mutating func add(_ matchingPod: Int, on node: Int) {
         for number in interPodAffinity.selectingAffinityTerms[matchingPod, default: []].intersection(affinityTerms) {
-            for place in interPodAffinity.affinityTerms[number].domains.indices {
-                guard let domain = interPodAffinity.affinityTerms[number].domains[place].ofNode[node] else { continue }
-                matchCounts[number]?[place][domain, default: 0] += 1
+            for termDomain in interPodAffinity.affinityTerms[number].domains.indices {
+                guard let domain = interPodAffinity.affinityTerms[number].domains[termDomain].ofNode[node] else {
+                    continue
+                }
+                matchCounts[number]?[termDomain][domain, default: 0] += 1
                 occupied.insert(number)
             }
         }
@@ -64,21 +66,21 @@ struct AffinityMatches {
     }
 
     /// Records that a domain always has at least one matching pod.
-    mutating func keepOne(at place: AffinityTermDomain) {
-        matchCounts[place.termSet]?[place.term][place.domain, default: 0] += 1
-        occupied.insert(place.termSet)
+    mutating func keepOne(at termDomain: AffinityTermDomain) {
+        matchCounts[termDomain.termSet]?[termDomain.term][termDomain.domain, default: 0] += 1
+        occupied.insert(termDomain.termSet)
     }
 
     func satisfiesAffinity(_ arrival: (pod: Int, node: Int)) -> Bool { unmetTerm(of: arrival) == nil }
 
     /// The first affinity term that has no matching pod in the node's domain.
-    func unmetTerm(of arrival: (pod: Int, node: Int)) -> (term: PodAffinityTerm, domains: TopologyLabelValueIndex)? {
+    func unmetTerm(of arrival: (pod: Int, node: Int)) -> (term: PodAffinityTerm, domains: TopologyDomainIndex)? {
         guard let number = interPodAffinity.ownAffinityTerms[arrival.pod], let counts = matchCounts[number] else {
             return nil
         }
-        let unmet = counts.indices.first { place in
-            let domain = interPodAffinity.affinityTerms[number].domains[place].ofNode[arrival.node]
-            return domain.map { counts[place][$0, default: 0] == 0 } ?? true
+        let unmet = counts.indices.first { termDomain in
+            let domain = interPodAffinity.affinityTerms[number].domains[termDomain].ofNode[arrival.node]
+            return domain.map { counts[termDomain][$0, default: 0] == 0 } ?? true
         }
         return unmet.map {
             (interPodAffinity.affinityTerms[number].terms[$0], interPodAffinity.affinityTerms[number].domains[$0])

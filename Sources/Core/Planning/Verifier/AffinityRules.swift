@@ -35,7 +35,7 @@ extension PlanVerifier.WaveReplay {
         return violations
     }
 
-    private func other(than pod: Int, in pods: [Int], _ domain: Int, _ domains: TopologyLabelValueIndex) -> [PodID] {
+    private func other(than pod: Int, in pods: [Int], _ domain: Int, _ domains: TopologyDomainIndex) -> [PodID] {
         let other = pods.first { other in other != pod && nodeOfPod[other].map { domains.ofNode[$0] == domain } ?? false
         }
         return other.map { [self.pod($0).id] } ?? []
@@ -43,7 +43,7 @@ extension PlanVerifier.WaveReplay {
 
     private func labelledDomain(
         _ term: PodAffinityTerm,
-        _ domains: TopologyLabelValueIndex,
+        _ domains: TopologyDomainIndex,
         _ domain: Int
     ) -> PlanViolation.TopologyDomain {
         PlanViolation.TopologyDomain(key: term.topologyKey, value: domains.values[domain])
@@ -65,7 +65,7 @@ extension PlanVerifier.WaveReplay {
         var matches = AffinityMatches(of: withAffinity, verifier.interPodAffinity)
         let matchingPods = matches.matchingPods
         countExisting(matchingPods, in: &matches, moves)
-        for place in keptDomains(by: matchingPods, matches, moves) { matches.keepOne(at: place) }
+        for termDomain in keptDomains(by: matchingPods, matches, moves) { matches.keepOne(at: termDomain) }
         var waiting = moves.arrivals.filter {
             matchingPods.contains($0.pod) || verifier.interPodAffinity.ownAffinityTerms[$0.pod] != nil
         }
@@ -89,13 +89,13 @@ extension PlanVerifier.WaveReplay {
     ) -> [AffinityMatches.AffinityTermDomain] {
         var moving: [Int: [AffinityMatches.AffinityTermDomain: Int]] = [:]
         for (arrival, origin) in zip(moves.arrivals, moves.origins) where matchingPods.contains(arrival.pod) {
-            let places = matches.keptDomains(keptBy: arrival.pod, from: origin, to: arrival.node)
-            if places.isEmpty { continue }
+            let termDomains = matches.keptDomains(keptBy: arrival.pod, from: origin, to: arrival.node)
+            if termDomains.isEmpty { continue }
             for limit in limitIndices(arrival.pod) where !verifier.disruptionsAllowed.limits[limit].isPerNode {
-                for place in places { moving[limit, default: [:]][place, default: 0] += 1 }
+                for termDomain in termDomains { moving[limit, default: [:]][termDomain, default: 0] += 1 }
             }
         }
-        return moving.flatMap { limit, places in places.filter { $0.value > allowed[limit] }.keys }
+        return moving.flatMap { limit, termDomains in termDomains.filter { $0.value > allowed[limit] }.keys }
     }
 
     /// Counts the pods that satisfy an affinity before any moved pod has started.

@@ -46,10 +46,10 @@ extension PlanVerifier {
             let selection = DisruptionBudgetIndex(cluster.budgets)
             var memo = SelectorMatchCache()
             let budgetsOfPod = cluster.mapByTemplate { memo.selecting($0, selection.budgets) }
-            var allCounts = Array(repeating: VerifierDisruptionPodCounts(), count: cluster.budgets.count)
+            var allCounts = Array(repeating: PodCountsPerLimit(), count: cluster.budgets.count)
             var unprotected: Set<WorkloadID> = []
             for row in cluster.templateRanges {
-                let counts = TemplatePodCounts(row, in: cluster)
+                let counts = PodCountsPerTemplate(row, in: cluster)
                 let budgets = budgetsOfPod[row.lowerBound]
                 if counts.pods < row.count, counts.first.owner?.isCountable == false {
                     for budget in budgets { allCounts[budget].isUncountable = true }
@@ -101,15 +101,15 @@ extension PlanVerifier {
         private static func defaultBudgetCounts(
             _ ids: Set<WorkloadID>,
             in cluster: Cluster
-        ) -> [(WorkloadID, VerifierDisruptionPodCounts)] {
+        ) -> [(WorkloadID, PodCountsPerLimit)] {
             let ids = Set(ids.map { cluster.defaultBudgetOwner(of: $0) })
-            var allCounts: [WorkloadID: VerifierDisruptionPodCounts] = [:]
+            var allCounts: [WorkloadID: PodCountsPerLimit] = [:]
             for row in cluster.templateRanges {
                 guard cluster.pods[row.lowerBound].mayBeReplica, let workload = cluster.pods[row.lowerBound].workload
                 else { continue }
-                let (id, counts) = (cluster.defaultBudgetOwner(of: workload), TemplatePodCounts(row, in: cluster))
+                let (id, counts) = (cluster.defaultBudgetOwner(of: workload), PodCountsPerTemplate(row, in: cluster))
                 if counts.pods > 0, ids.contains(id) {
-                    allCounts[id, default: VerifierDisruptionPodCounts()].add(counts, in: cluster)
+                    allCounts[id, default: PodCountsPerLimit()].add(counts, in: cluster)
                 }
             }
             for id in ids {
@@ -135,7 +135,7 @@ extension PlanVerifier {
 }
 
 /// Counts of the unfinished pods in a range of adjacent pods that have the same pod template.
-private struct TemplatePodCounts {
+private struct PodCountsPerTemplate {
     /// The first unfinished pod, or any pod if all are finished.
     let first: Pod
     var pods = 0
@@ -157,7 +157,7 @@ private struct TemplatePodCounts {
 }
 
 /// Counts of the pods under one limit.
-private struct VerifierDisruptionPodCounts {
+private struct PodCountsPerLimit {
     var healthy = 0
     var pods = 0
     var nonTerminating = 0
@@ -183,7 +183,7 @@ private struct VerifierDisruptionPodCounts {
     /// True if all pods are on one node.
     var isOnOneNode: Bool { pods == 0 || onlyNode != nil }
 
-    mutating func add(_ counts: TemplatePodCounts, in cluster: Cluster) {
+    mutating func add(_ counts: PodCountsPerTemplate, in cluster: Cluster) {
         let pod = counts.first
         example = example ?? pod
         let isAtHome = counts.isOnOneNode && (pods == 0 || onlyNode == pod.node)
@@ -214,7 +214,7 @@ private struct VerifierDisruptionPodCounts {
 }
 
 extension PlanVerifier.DisruptionsAllowed.BudgetAllowance {
-    fileprivate init(_ budget: DisruptionBudget, _ limitCounts: VerifierDisruptionPodCounts) {
+    fileprivate init(_ budget: DisruptionBudget, _ limitCounts: PodCountsPerLimit) {
         let expected = budget.rule.usesControllerScale ? limitCounts.expected : limitCounts.pods
         let desired = budget.rule.desiredHealthy(of: expected)
         let isCurrent = budget.status?.isCurrent ?? !(budget.rule.usesControllerScale && limitCounts.isUncountable)
@@ -235,7 +235,7 @@ extension PlanVerifier.DisruptionsAllowed.BudgetAllowance {
     fileprivate mutating func delegateToOperator(
         of budget: DisruptionBudget,
         in cluster: Cluster,
-        without absent: [UnavailableComponent]
+        without absent: [UnavailableDrainDependency]
     ) {
         guard let manager = budget.managingOperator, manager.condition == nil else { return }
         guard isImpossible || manager.releasesWholeNodes && allowed == 1 else { return }
@@ -250,7 +250,7 @@ extension PlanVerifier.DisruptionsAllowed.BudgetAllowance {
 
     fileprivate init(
         _ workload: WorkloadID,
-        _ limitCounts: VerifierDisruptionPodCounts,
+        _ limitCounts: PodCountsPerLimit,
         _ budget: CountOrPercent,
         in cluster: Cluster
     ) {

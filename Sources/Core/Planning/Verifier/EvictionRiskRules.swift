@@ -3,7 +3,7 @@ import ClusterModel
 extension PlanVerifier.WaveReplay {
     /// Reports the pod's eviction risks that make it uncertain whether its replacement will run, such as a scheduling
     /// gate. Leaves out risks that the user has accepted.
-    func riskViolations(of index: Int) -> [PlanViolation.MoveViolation] {
+    func riskViolations(of index: Int) -> [PlanViolation.PodMoveViolation] {
         let pod = pod(index)
         let risks = verifier.riskFinder.risks(of: pod)
         if risks.isEmpty || pod.owner == nil { return [] }

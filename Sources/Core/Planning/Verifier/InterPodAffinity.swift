@@ -5,7 +5,7 @@ struct InterPodAffinity: Sendable {
     /// A required anti-affinity term.
     struct AntiAffinityTerm: Sendable {
         var term: PodAffinityTerm
-        var domains: TopologyLabelValueIndex
+        var domains: TopologyDomainIndex
         fileprivate var query: Int
         /// The unfinished pods that the term selects. `holders` lists the pods that have the term.
         fileprivate(set) var selected: [Int] = []
@@ -16,7 +16,7 @@ struct InterPodAffinity: Sendable {
     struct AffinityTerms: Sendable {
         var terms: [PodAffinityTerm]
         /// The topology domains of each affinity term. Indexed by term.
-        var domains: [TopologyLabelValueIndex]
+        var domains: [TopologyDomainIndex]
         fileprivate var queries: [Int]
         /// The unfinished pods that all of the terms select.
         fileprivate(set) var selected: [Int] = []
@@ -33,7 +33,7 @@ struct InterPodAffinity: Sendable {
     /// For each pod: the indices of the `AffinityTerms` that the pod matches.
     private(set) var selectingAffinityTerms: [Int: Set<Int>] = [:]
 
-    init(_ cluster: Cluster, _ selections: inout PodSelectorQueries) {
+    init(_ cluster: Cluster, _ selections: inout PodSelectorEvaluator) {
         ownAntiAffinity = Array(repeating: [], count: cluster.pods.count)
         matchingAntiAffinity = ownAntiAffinity
         var antiAffinityNumbers: [PodAffinityTerm: Int] = [:]
@@ -68,7 +68,7 @@ struct InterPodAffinity: Sendable {
     }
 
     /// Reads the selected pods. Call it after `selections` is filled.
-    mutating func fill(from selections: PodSelectorQueries, cluster: Cluster) {
+    mutating func fill(from selections: PodSelectorEvaluator, cluster: Cluster) {
         for number in antiAffinityTerms.indices {
             antiAffinityTerms[number].selected = selections.pods[antiAffinityTerms[number].query]
             for pod in antiAffinityTerms[number].selected { matchingAntiAffinity[pod].append(number) }

@@ -5,8 +5,11 @@ import ClusterModel
 /// Only moved pods are checked. A rule that unmoved pods already break is not the plan's fault.
 extension PlanVerifier.WaveReplay {
     mutating func placementViolations(_ wave: Wave, _ moves: WaveEvictions) -> [PlanViolation] {
-        func claim(_ arrival: (pod: Int, node: Int), _ fault: PlanViolation.DestinationNodeViolation) -> PlanViolation {
-            .target(pod(arrival.pod).id, to: node(arrival.node).name, fault, wave: wave.number)
+        func claim(
+            _ arrival: (pod: Int, node: Int),
+            _ violation: PlanViolation.DestinationNodeViolation
+        ) -> PlanViolation {
+            .target(pod(arrival.pod).id, to: node(arrival.node).name, violation, wave: wave.number)
         }
         var violations: [PlanViolation] = []
         for arrival in moves.arrivals {

@@ -4,7 +4,7 @@ extension PlanVerifier.WaveReplay {
     /// Finds evictions that are not allowed at all.
     func evictionViolations(_ evicted: [[Int]], wave: Int) -> [PlanViolation] {
         evicted.joined().flatMap { index -> [PlanViolation] in
-            var problems: [PlanViolation.MoveViolation] = []
+            var problems: [PlanViolation.PodMoveViolation] = []
             if verifier.cluster.pods[index].owner == nil, !waivesBare(index) {
                 problems.append(.bare(node: nodeName(index) ?? ""))
             }
@@ -51,7 +51,8 @@ extension PlanVerifier.WaveReplay {
 
     func nodeName(_ pod: Int) -> String? { nodeOfPod[pod].map { verifier.cluster.nodes[$0].name } }
 
-    private func targetViolations(of pod: Int, _ move: PlannedMove, members: Set<Int>, wave: Int) -> [PlanViolation] {
+    private func targetViolations(of pod: Int, _ move: PlannedPodMove, members: Set<Int>, wave: Int) -> [PlanViolation]
+    {
         var violations: [PlanViolation] = []
         if verifier.cluster.pods[pod].owner == nil, waivesBare(pod) {
             violations.append(.move(move.pod, .notRecreated(to: move.to), wave: wave))
@@ -86,7 +87,7 @@ extension PlanVerifier.WaveReplay {
 
     /// Checks the plugin NodeResourcesFit: existing and incoming pods fit on each node without preemption.
     func capacityViolations(_ moves: WaveEvictions, wave: Int) -> [PlanViolation] {
-        var incoming: [Int: Resources] = [:]
+        var incoming: [Int: ResourceAmounts] = [:]
         for arrival in moves.arrivals {
             incoming[arrival.node, default: .zero] += requests(of: arrival.pod)
         }
@@ -100,12 +101,16 @@ extension PlanVerifier.WaveReplay {
 
     /// Checks that incoming pods leave room for the Pending pods that have this node as `nominatedNodeName`. An
     /// incoming pod with a higher priority may take that room.
-    private func nominationShortage(on node: Int, _ free: Resources, _ moves: WaveEvictions) -> Resources.Shortage? {
+    private func nominationShortage(
+        on node: Int,
+        _ free: ResourceAmounts,
+        _ moves: WaveEvictions
+    ) -> ResourceAmounts.Shortage? {
         guard let nominated = verifier.nominatedPods[node] else { return nil }
         let arrivals = moves.arrivals.filter { $0.node == node }.map(\.pod)
         for priority in Set(arrivals.map { pod($0).priority }).sorted() {
             let left = nominated.filter { pod($0).priority >= priority }.reduce(free) { $0 - requests(of: $1) }
-            let request = arrivals.filter { pod($0).priority <= priority }.reduce(Resources.zero) {
+            let request = arrivals.filter { pod($0).priority <= priority }.reduce(ResourceAmounts.zero) {
                 $0 + requests(of: $1)
             }
             if let shortage = left.firstShortage(of: request) { return shortage }

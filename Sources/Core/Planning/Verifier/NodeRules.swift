@@ -68,10 +68,16 @@ extension PlanVerifier.WaveReplay {
     /// Checks that the replacement node exists and accepts pods.
     private func replacementViolations(_ wave: Wave) -> [PlanViolation] {
         guard case .replace(let replaced, let name?) = verifier.request.purpose else { return [] }
-        func fault(_ fault: PlanViolation.NodeViolation) -> [PlanViolation] { [.node(name, fault, wave: wave.number)] }
-        guard name != replaced, let node = verifier.nodeIndices[name].map(node) else { return fault(.noReplacement) }
-        if !node.ready { return fault(.replacementNotReady) }
-        if node.unschedulable { return fault(.replacementCordoned) }
-        return verifier.cluster.podsEvictedByTaints(from: name).flatMap { fault(.replacementTaintEvicts($0.id)) }
+        func nodeViolations(_ violation: PlanViolation.NodeViolation) -> [PlanViolation] {
+            [.node(name, violation, wave: wave.number)]
+        }
+        guard name != replaced, let node = verifier.nodeIndices[name].map(node) else {
+            return nodeViolations(.noReplacement)
+        }
+        if !node.ready { return nodeViolations(.replacementNotReady) }
+        if node.unschedulable { return nodeViolations(.replacementCordoned) }
+        return verifier.cluster.podsEvictedByTaints(from: name).flatMap {
+            nodeViolations(.replacementTaintEvicts($0.id))
+        }
     }
 }

@@ -63,7 +63,7 @@ package struct PlanVerifier: Sendable {
         externalMaintenance = cluster.externalMaintenance
         groups = NodeGroupSizes(cluster.nodes, pools: policy.pools)
         nodeBoundServices = cluster.nodeBoundServices
-        var selections = PodSelectorQueries()
+        var selections = PodSelectorEvaluator()
         var interPodAffinity = InterPodAffinity(cluster, &selections)
         var topologySpreads = PodTopologySpread(cluster, &selections)
         selections.fill(from: cluster)
@@ -143,7 +143,7 @@ package struct PlanVerifier: Sendable {
     package func liveViolations(
         of nodes: [String],
         rounds: Int,
-        placements: [PlannedMove]?,
+        placements: [PlannedPodMove]?,
         settled: Set<String> = [],
         wave number: Int = 1,
         version: Version? = nil,

@@ -82,7 +82,7 @@ extension PlanViolation.ControlPlaneViolation: CustomStringConvertible {
     }
 }
 
-extension PlanViolation.SkewViolation: CustomStringConvertible {
+extension PlanViolation.VersionSkewViolation: CustomStringConvertible {
     package var description: String {
         switch self {
         case .unknownVersion: "states no kubelet version, so the skew cannot be checked"
@@ -99,7 +99,7 @@ extension PlanViolation.SkewViolation: CustomStringConvertible {
     }
 }
 
-extension PlanViolation.MoveViolation: CustomStringConvertible {
+extension PlanViolation.PodMoveViolation: CustomStringConvertible {
     package var description: String {
         switch self {
         case .unknownPod: "is not in the cluster"
@@ -148,8 +148,8 @@ extension PlanViolation.DestinationNodeViolation: CustomStringConvertible {
         case .affinityKey(let key): "which lacks the label \(key) of its pod affinity"
         case .affinity(let domain): "no pod that its affinity demands stands in \(domain) before it"
         case .spreadKey(let key): "which lacks the label \(key) of its topology spread"
-        case .spread(let domain, let pods, let least, let maxSkew):
-            "\(domain) would have \(pods.counted("pod")) of its spread and the emptiest domain \(least), "
+        case .spread(let domain, let pods, let minCount, let maxSkew):
+            "\(domain) would have \(pods.counted("pod")) of its spread and the emptiest domain \(minCount), "
                 + "more than \(maxSkew) apart"
         case .unknownVolume(let claim): "its volume claim \(claim) is not in the cluster"
         case .unboundVolume(let claim): "its volume claim \(claim) is not bound"

@@ -9,13 +9,13 @@ package enum PlanViolation: Hashable, Sendable {
     /// The wave endangers the control plane, or drains a control-plane node at the wrong point in the plan.
     case controlPlane(ControlPlaneViolation, wave: Int)
     /// The version skew policy forbids what the wave does to a node.
-    case skew(String, SkewViolation, wave: Int)
+    case skew(String, VersionSkewViolation, wave: Int)
     /// A pod's move is missing, wrong or forbidden.
-    case move(PodID, MoveViolation, wave: Int)
+    case move(PodID, PodMoveViolation, wave: Int)
     /// A pod cannot run on its planned target.
     case target(PodID, to: String, DestinationNodeViolation, wave: Int)
     /// A node lacks the capacity for the pods that the wave moves to it.
-    case capacity(String, Resources.Shortage, wave: Int)
+    case capacity(String, ResourceAmounts.Shortage, wave: Int)
     /// The wave evicts more pods than a PDB allows, or than Evenkeel's default limit for a workload without a PDB
     /// allows.
     case budget(String, evictions: Int, allowed: Int, rounds: Int, isDefault: Bool, wave: Int)
@@ -76,7 +76,7 @@ package enum PlanViolation: Hashable, Sendable {
         case leaderFirst(String, before: String)
     }
 
-    package enum SkewViolation: Hashable, Sendable {
+    package enum VersionSkewViolation: Hashable, Sendable {
         case unknownVersion
         /// Neither a control-plane node nor the API server states a version.
         case unknownServerVersion
@@ -89,7 +89,7 @@ package enum PlanViolation: Hashable, Sendable {
         case tooOld(kubelet: Version, server: Version, limit: Int)
     }
 
-    package enum MoveViolation: Hashable, Sendable {
+    package enum PodMoveViolation: Hashable, Sendable {
         case unknownPod
         case missing(node: String)
         case repeated
@@ -136,7 +136,7 @@ package enum PlanViolation: Hashable, Sendable {
         /// The domain has no pod that satisfies the pod's affinity.
         case affinity(in: TopologyDomain)
         case spreadKey(String)
-        case spread(in: TopologyDomain, pods: Int, least: Int, maxSkew: Int)
+        case spread(in: TopologyDomain, pods: Int, minCount: Int, maxSkew: Int)
         case unknownVolume(ClaimID)
         case unboundVolume(ClaimID)
         case unreachableVolume(ClaimID)

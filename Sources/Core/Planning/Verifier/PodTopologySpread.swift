@@ -37,9 +37,9 @@ struct PodTopologySpread: Sendable {
     private(set) var selected: [[Int]] = []
     /// For each topology spread constraint: the index of its pod selector in `PodSelectorQueries`.
     private var queries: [Int] = []
-    private(set) var domains: [String: TopologyLabelValueIndex] = [:]
+    private(set) var domains: [String: TopologyDomainIndex] = [:]
 
-    init(_ cluster: Cluster, _ selections: inout PodSelectorQueries) {
+    init(_ cluster: Cluster, _ selections: inout PodSelectorEvaluator) {
         ofPod = Array(repeating: [], count: cluster.pods.count)
         var policyNumbers: [NodeInclusionPolicies: Int] = [:]
         var ruleNumbers: [Rule: Int] = [:]
@@ -75,7 +75,7 @@ struct PodTopologySpread: Sendable {
     }
 
     /// Reads the selected pods. Call it after `selections` is filled.
-    mutating func fill(from selections: PodSelectorQueries, cluster: Cluster) {
+    mutating func fill(from selections: PodSelectorEvaluator, cluster: Cluster) {
         selected = queries.map { selections.pods[$0].filter { !cluster.pods[$0].terminating } }
     }
 }
@@ -95,7 +95,7 @@ extension PodTopologySpread {
 
         /// If the constraint has `nodeTaintsPolicy: Honor`, it includes a cordoned node only if the pod tolerates the
         /// cordon taint.
-        init(_ policies: NodeInclusionPolicies, nodes: [Node], domains: [String: TopologyLabelValueIndex]) {
+        init(_ policies: NodeInclusionPolicies, nodes: [Node], domains: [String: TopologyDomainIndex]) {
             let cordon = Taint(key: Taint.unschedulableKey, effect: .noSchedule)
             let mindsCordon = policies.tolerations.map { !$0.contains { $0.tolerates(cordon) } } ?? false
             self.excludesCordoned = mindsCordon

@@ -10,15 +10,15 @@ extension PlanVerifier.WaveReplay {
         _ moves: WaveEvictions
     ) -> [(arrival: (pod: Int, node: Int), fault: PlanViolation.DestinationNodeViolation)] {
         let absent = moves.waiting.subtracting(lastToLeave(moves))
-        var countsByRule: [Int: SpreadCounts] = [:]
+        var countsByRule: [Int: TopologySpreadCounts] = [:]
         var violations: [(arrival: (pod: Int, node: Int), fault: PlanViolation.DestinationNodeViolation)] = []
         for arrival in moves.arrivals {
             for number in verifier.topologySpreads.ofPod[arrival.pod] {
                 let eligible = eligibleDomains(number)
                 let spreadCounts = countsByRule[number] ?? countByDomain(number, eligible, moves, absent: absent)
                 countsByRule[number] = spreadCounts
-                let fault = spreadViolation(number, on: arrival.node, eligible, spreadCounts)
-                if let fault { violations.append((arrival, fault)) }
+                let violation = spreadViolation(number, on: arrival.node, eligible, spreadCounts)
+                if let violation { violations.append((arrival, violation)) }
             }
         }
         return violations
@@ -28,7 +28,7 @@ extension PlanVerifier.WaveReplay {
         _ number: Int,
         on node: Int,
         _ eligible: PodTopologySpread.EligibleDomains,
-        _ spreadCounts: SpreadCounts
+        _ spreadCounts: TopologySpreadCounts
     )
         -> PlanViolation.DestinationNodeViolation?
     {
@@ -41,7 +41,7 @@ extension PlanVerifier.WaveReplay {
         let minCount = spreadCounts.domains < spread.minDomains ?? 1 ? 0 : spreadCounts.minCount
         if count - minCount <= spread.maxSkew { return nil }
         let domain = PlanViolation.TopologyDomain(key: spread.topologyKey, value: labels[spread.topologyKey] ?? "")
-        return .spread(in: domain, pods: count, least: minCount, maxSkew: spread.maxSkew)
+        return .spread(in: domain, pods: count, minCount: minCount, maxSkew: spread.maxSkew)
     }
 
     private mutating func eligibleDomains(_ number: Int) -> PodTopologySpread.EligibleDomains {
@@ -74,9 +74,9 @@ extension PlanVerifier.WaveReplay {
         _ eligible: PodTopologySpread.EligibleDomains,
         _ moves: WaveEvictions,
         absent: Set<Int>
-    ) -> SpreadCounts {
+    ) -> TopologySpreadCounts {
         let cordoned = eligible.excludesCordoned ? moves.members : []
-        var spreadCounts = SpreadCounts(counts: Array(repeating: 0, count: eligible.width))
+        var spreadCounts = TopologySpreadCounts(counts: Array(repeating: 0, count: eligible.width))
         var taken: [Int] = []
         for pod in verifier.topologySpreads.selected[number] where !absent.contains(pod) {
             guard let node = nodeOfPod[pod], !cordoned.contains(node), let domain = eligible.domain[node] else {
@@ -95,7 +95,7 @@ extension PlanVerifier.WaveReplay {
 }
 
 /// The pod counts of one spread constraint at one moment.
-private struct SpreadCounts {
+private struct TopologySpreadCounts {
     /// The number of selected pods. Indexed by domain.
     var counts: [Int]
     /// The number of domains that have an eligible node.

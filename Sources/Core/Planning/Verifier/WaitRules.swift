@@ -56,8 +56,8 @@ extension PlanVerifier.WaveReplay {
             if own.isEmpty { return nil }
             let staying = podsOnNode[index].filter { verifier.needsNoTarget[$0] && !self.pod($0).terminating }
             let free = staying.reduce(verifier.cluster.totalAllocatable(of: node(index))) { $0 - requests(of: $1) }
-            func shortage(for pods: [Int]) -> Resources.Shortage? {
-                free.firstShortage(of: pods.reduce(Resources.zero) { $0 + requests(of: $1) })
+            func shortage(for pods: [Int]) -> ResourceAmounts.Shortage? {
+                free.firstShortage(of: pods.reduce(ResourceAmounts.zero) { $0 + requests(of: $1) })
             }
             if let lack = shortage(for: own) { return .capacity(node(index).name, lack, wave: wave) }
             let otherWaiting = moves.waiting.filter { nodeOfPod[$0] != index && mayComeBack($0, to: node(index)) }
@@ -248,7 +248,7 @@ extension PlanVerifier.WaveReplay {
         return found
     }
 
-    private func mightTake(_ index: Int, _ pod: Int, asking request: Resources, in wave: Wave) -> Bool {
+    private func mightTake(_ index: Int, _ pod: Int, asking request: ResourceAmounts, in wave: Wave) -> Bool {
         let node = self.node(index)
         // Ignore a node that is the `nominatedNodeName` of a Pending pod. The scheduler reserves the node's free
         // capacity for that pod.

@@ -14,7 +14,7 @@ extension PlanVerifier {
         /// The unfinished pods on each node.
         private(set) var podsOnNode: [[Int]]
         /// The total requests of the pods on each node.
-        private(set) var used: [Resources]
+        private(set) var used: [ResourceAmounts]
         /// The kubelet version of each node.
         private(set) var versions: [Version?]
         /// The API server version of each node. Falls back to the kubelet version.
@@ -103,9 +103,9 @@ extension PlanVerifier {
         }
 
         /// The requests of the pod's replacement.
-        func requests(of pod: Int) -> Resources { verifier.cluster.totalRequests(of: verifier.cluster.pods[pod]) }
+        func requests(of pod: Int) -> ResourceAmounts { verifier.cluster.totalRequests(of: verifier.cluster.pods[pod]) }
 
-        private mutating func place(_ pod: Int, on node: Int, asking demand: Resources) {
+        private mutating func place(_ pod: Int, on node: Int, asking demand: ResourceAmounts) {
             nodeOfPod[pod] = node
             podsOnNode[node].append(pod)
             used[node] += demand

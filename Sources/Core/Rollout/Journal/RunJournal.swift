@@ -85,13 +85,13 @@ package struct RecordedEvent: Hashable, Sendable, Codable {
 
 /// The health of a workload or a PDB from a given time on.
 package struct RunHealthSample: Hashable, Sendable, Codable {
-    package enum Subject: Hashable, Sendable, Codable {
+    package enum MonitoredObject: Hashable, Sendable, Codable {
         case workload(WorkloadID)
         case budget(BudgetID)
     }
 
     package var at: Instant
-    package var subject: Subject
+    package var subject: MonitoredObject
     /// The number of pods that are Ready and not terminating.
     package var healthy: Int
     /// The desired replicas of a workload, or the number of healthy pods that a PDB requires.
@@ -103,7 +103,7 @@ package struct RunHealthSample: Hashable, Sendable, Codable {
 
     package init(
         at: Instant,
-        subject: Subject,
+        subject: MonitoredObject,
         healthy: Int,
         wanted: Int,
         workloads: [WorkloadID] = [],

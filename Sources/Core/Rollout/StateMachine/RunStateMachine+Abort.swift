@@ -51,7 +51,7 @@ extension RunStateMachine {
         nodes[node]?.rebootedFrom = nil
     }
 
-    mutating func undo(_ step: Int, on node: String, _ report: StepReport) {
+    mutating func undo(_ step: Int, on node: String, _ report: PlaybookStepResult) {
         beginUndo(of: step, on: node)
         if report.outcome != .failed { nodes[node]?.stepBegan = false }
     }
@@ -67,20 +67,20 @@ extension RunStateMachine {
     func rollBack(_ node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> [RunEffect] {
         if hasEffectInFlight(node) { return [] }
         if let obstacle = obstacleToReturn(of: node, progress, cluster) {
-            return [.record(.left(node: node, reason: obstacle))]
+            return [.record(.leftCordoned(node: node, reason: obstacle))]
         }
         if isMaintained(node, progress) || progress.isUntouched, needsProbe(progress), progress.isCordoned,
             cluster.node(node) != nil
         {
-            return [.probe(node: node)]
+            return [.runProbePod(node: node)]
         }
         if progress.hasFailedInService, progress.podStartCheck != .proven {
             let reason = "no pod has started there since its maintenance"
-            return [progress.isCordoned ? .record(.left(node: node, reason: reason)) : .cordon(node: node)]
+            return [progress.isCordoned ? .record(.leftCordoned(node: node, reason: reason)) : .cordon(node: node)]
         }
         if isMaintained(node, progress) { return awaitGates(beforeReturnOf: node) ?? [.uncordon(node: node)] }
         if progress.isUntouched { return [.uncordon(node: node)] }
-        return [.undo(node: node, step: stepsToUndo(progress).last ?? 0)]
+        return [.undoStep(node: node, step: stepsToUndo(progress).last ?? 0)]
     }
 
     private func isMaintained(_ node: String, _ progress: NodeProgress) -> Bool {

@@ -10,24 +10,24 @@ extension RunStateMachine {
         switch event {
         case .waveAdmitted(_, let healthy): admit(healthy, at: instant)
         case .replanned(_, let waves): replan(waves)
-        case .joined(let node, let healthy): join(node, healthy, at: instant)
+        case .startedEarly(let node, let healthy): join(node, healthy, at: instant)
         case .waveFinished: finishWave(at: instant)
         case .stopRequested: break
         case .interrupted: stopOnRequest()
-        case .hurried:
+        case .quickStopRequested:
             stopOnRequest()
             isHurried = true
         case .aborting(let who): beginAbort(by: who, at: instant)
         case .aborted: conclusion = .aborted
-        case .takenUp(let session): applySession(session)
-        case .held(let reason): pauseReason = reason
+        case .sessionStarted(let session): applySession(session)
+        case .nodeStartsPaused(let reason): pauseReason = reason
         case .nodeNotReady, .nodeReadyAgain: break
-        case .gateOpened(let gate, let place): open(gate, at: place)
-        case .gateClosed(let gate, let place, let reason): close(gate, at: place, because: reason)
+        case .gatePassed(let gate, let point): open(gate, at: point)
+        case .gateFailed(let gate, let point, let reason): close(gate, at: point, because: reason)
         case .drifted(let reason): stopReason = stopReason ?? reason
         case .halted(let reason, let code):
             conclusion = .halted(reason: reason)
-            haltCode = HaltCode(stored: code, reason: reason)
+            haltCode = HaltReasonCode(stored: code, reason: reason)
         case .finished: conclusion = .finished
         case .resumed: resume(at: instant)
         case .steering(let nodes):
@@ -92,12 +92,12 @@ extension RunStateMachine {
             finish(step, on: node, report, at: instant)
         case .uncordoned(let node):
             applyUncordon(of: node, at: instant)
-        case .skipWanted(let node, let who): requestSkip(of: node, by: who)
+        case .skipRequested(let node, let who): requestSkip(of: node, by: who)
         case .undoing(let node, let step): beginUndo(of: step, on: node)
         case .undone(let node, let step, let report):
             undo(step, on: node, report)
             endStep(on: node, hasChangedNode: true, at: instant)
-        case .left(let node, let reason):
+        case .leftCordoned(let node, let reason):
             // The node stays cordoned. If it only keeps a cordon that a user or another tool set earlier, treat it as
             // if the run had uncordoned it. Do not do so for a failed node whose steps could not be undone.
             let isHalfMaintained =
@@ -105,7 +105,7 @@ extension RunStateMachine {
             if !isAborting, !isHalfMaintained { applyUncordon(of: node, at: instant) }
             nodes[node]?.remark = reason
         case .skipped(let node, let reason, let stored):
-            let code = stored ?? SkipCode(legacyReason: reason)
+            let code = stored ?? SkipReasonCode(legacyReason: reason)
             pendingSkips[node] = nil
             nodes[node] = NodeProgress()
             nodes[node]?.remark = reason
@@ -196,7 +196,7 @@ extension RunStateMachine {
         waitingSince = nil
     }
 
-    private mutating func finish(_ step: Int, on node: String, _ report: StepReport, at instant: Instant) {
+    private mutating func finish(_ step: Int, on node: String, _ report: PlaybookStepResult, at instant: Instant) {
         endStep(on: node, hasChangedNode: report.outcome != .alreadyDone, at: instant)
         let isUndone = report.isUndone == true
         nodes[node]?.isStepUndone = isUndone
@@ -220,7 +220,7 @@ extension RunStateMachine {
     }
 
     private mutating func endStep(on node: String, hasChangedNode: Bool, at instant: Instant) {
-        let end = NodeProgress.StepEnd(at: instant, heartbeat: cluster?.node(node)?.heartbeat)
+        let end = NodeProgress.StepEndTime(at: instant, heartbeat: cluster?.node(node)?.heartbeat)
         nodes[node]?.lastStep = end
         nodes[node]?.podStartCheck = .probeIsDue
         if hasChangedNode { nodes[node]?.boot?.orderedAt = nil }
@@ -229,7 +229,7 @@ extension RunStateMachine {
     /// Updates the state after an uncordon. A maintained node becomes `returned`. Any other node waits for its wave
     /// again.
     private mutating func applyUncordon(of node: String, at instant: Instant) {
-        openGates = openGates.filter { $0.place != .node(node) }
+        openGates = openGates.filter { $0.point != .node(node) }
         resetEarlyStartDelay()
         nodes[node]?.isCordoned = false
         nodes[node]?.mayBeCordoned = false

@@ -46,7 +46,7 @@ extension RunStateMachine {
             waitingSince = nil
             if now >= end { return nil }
             let reason = "the canary is watched for \(DurationFormatter.text(spec.soak)) before the others start"
-            return (pauseReason == reason ? [] : [.record(.held(reason: reason))]) + [.wake(at: end)]
+            return (pauseReason == reason ? [] : [.record(.nodeStartsPaused(reason: reason))]) + [.wake(at: end)]
         }
         let began = waitingSince ?? now
         waitingSince = began

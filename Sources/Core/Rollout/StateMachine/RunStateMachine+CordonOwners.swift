@@ -21,7 +21,7 @@ extension RunStateMachine {
             else { continue }
             let steps = spec.steps[node, default: []].count
             let owner = liveNode.unschedulable ? liveNode.cordonOwner ?? "" : nil
-            pendingSkips[node] = SkipReason.takenOver(by: owner, progress.stepsDone, of: steps)
+            pendingSkips[node] = NodeSkipReason.takenOver(by: owner, progress.stepsDone, of: steps)
         }
     }
 
@@ -92,7 +92,7 @@ extension RunStateMachine {
 extension RunEffect {
     fileprivate var leadsToProof: Bool {
         switch self {
-        case .prove, .record(.skipped), .record(.waveFinished): true
+        case .validateWave, .record(.skipped), .record(.waveFinished): true
         default: false
         }
     }

@@ -47,7 +47,9 @@ extension RunStateMachine {
 
     private func hasCapacity(_ node: String, for pod: Pod, _ cluster: LiveCluster) -> Bool {
         guard let liveNode = cluster.node(node) else { return false }
-        let requested = cluster.pods(on: node).filter { !$0.isFinished }.reduce(Resources.zero) { $0 + $1.requests }
+        let requested = cluster.pods(on: node).filter { !$0.isFinished }.reduce(ResourceAmounts.zero) {
+            $0 + $1.requests
+        }
         return (liveNode.allocatable - requested).covers(pod.requests)
     }
 }

@@ -32,7 +32,7 @@ extension RunStateMachine {
         }
         guard let opening = nextWindowStart(for: spec.expected.maintenance + spec.expected.round) else { return [] }
         if opening > now { return [.wake(at: opening)] }
-        return awaitGates(before: next) ?? [.proveEarlyStart(nodes: candidates, wave: next.number)]
+        return awaitGates(before: next) ?? [.validateEarlyStart(nodes: candidates, wave: next.number)]
     }
 
     /// Marks an uncordoned node as recovered once each workload that had pods on it has been healthy again. A node does
@@ -72,7 +72,7 @@ extension RunStateMachine {
     }
 
     func isPerforming(on node: String) -> Bool {
-        inFlight.effects(on: node).contains { if case .perform = $0 { true } else { false } }
+        inFlight.effects(on: node).contains { if case .runStep = $0 { true } else { false } }
     }
 
     /// Returns the later waves whose nodes may start during the current wave. If user-defined checks (gates) must pass
@@ -241,5 +241,5 @@ extension ExpectedDurations {
 }
 
 extension RunEffect {
-    fileprivate var isEarlyStartProof: Bool { if case .proveEarlyStart = self { true } else { false } }
+    fileprivate var isEarlyStartProof: Bool { if case .validateEarlyStart = self { true } else { false } }
 }

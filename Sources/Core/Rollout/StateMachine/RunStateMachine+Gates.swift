@@ -2,7 +2,7 @@ import Planning
 
 /// The names of the gates at each point of a run. A gate is a user-defined check that must pass before the run
 /// continues.
-package struct GateNames: Hashable, Sendable {
+package struct HealthGateNames: Hashable, Sendable {
     package var start: [String]
     package var waves: [String]
     package var nodes: [String]
@@ -18,34 +18,36 @@ package struct GateNames: Hashable, Sendable {
 
 extension RunStateMachine {
     /// Identifies a gate (a user-defined check) together with the point of the run at which it is checked.
-    package struct GateAtRunPoint: Hashable, Sendable {
+    package struct TriggeredHealthGate: Hashable, Sendable {
         var gate: String
-        var place: GatePointInRun
+        var point: HealthGateTrigger
     }
 
     /// Runs the gates (user-defined checks) that must pass before the wave starts. Nil if all of them have passed.
     func awaitGates(before wave: Wave) -> [RunEffect]? {
-        let first = waveIndex == 0 ? spec.gates.start.map { GateAtRunPoint(gate: $0, place: .campaign) } : []
-        return checkGates(first + spec.gates.waves.map { GateAtRunPoint(gate: $0, place: .wave(wave.number)) })
+        let first = waveIndex == 0 ? spec.gates.start.map { TriggeredHealthGate(gate: $0, point: .start) } : []
+        return checkGates(first + spec.gates.waves.map { TriggeredHealthGate(gate: $0, point: .wave(wave.number)) })
     }
 
     func awaitGates(beforeReturnOf node: String) -> [RunEffect]? {
-        checkGates(spec.gates.nodes.map { GateAtRunPoint(gate: $0, place: .node(node)) })
+        checkGates(spec.gates.nodes.map { TriggeredHealthGate(gate: $0, point: .node(node)) })
     }
 
-    func awaitGatesAtEnd() -> [RunEffect]? { checkGates(spec.gates.end.map { GateAtRunPoint(gate: $0, place: .end) }) }
+    func awaitGatesAtEnd() -> [RunEffect]? {
+        checkGates(spec.gates.end.map { TriggeredHealthGate(gate: $0, point: .end) })
+    }
 
     /// Runs, in parallel, all gates (user-defined checks) that have not passed yet. Nil if all have passed.
-    private func checkGates(_ gates: [GateAtRunPoint]) -> [RunEffect]? {
+    private func checkGates(_ gates: [TriggeredHealthGate]) -> [RunEffect]? {
         let closed = gates.filter { !openGates.contains($0) }
-        return closed.isEmpty ? nil : closed.map { .checkGate(gate: $0.gate, place: $0.place) }
+        return closed.isEmpty ? nil : closed.map { .checkGate(gate: $0.gate, point: $0.point) }
     }
 
-    mutating func open(_ gate: String, at position: GatePointInRun) {
-        openGates.insert(GateAtRunPoint(gate: gate, place: position))
+    mutating func open(_ gate: String, at position: HealthGateTrigger) {
+        openGates.insert(TriggeredHealthGate(gate: gate, point: position))
     }
 
-    mutating func close(_ gate: String, at position: GatePointInRun, because reason: String) {
+    mutating func close(_ gate: String, at position: HealthGateTrigger, because reason: String) {
         let text = "gate \u{201C}\(gate)\u{201D}: \(reason)"
         if isAborting, case .node(let node) = position { nodes[node]?.remark = text }
         stopReason = stopReason ?? text
@@ -58,7 +60,7 @@ extension RunEffect {
     /// effect.
     var isCancellable: Bool {
         switch self {
-        case .checkGate, .prove, .proveEarlyStart, .prepare, .rebalance: true
+        case .checkGate, .validateWave, .validateEarlyStart, .prepare, .rebalance: true
         default: false
         }
     }

@@ -157,7 +157,7 @@ extension RunStateMachine {
     /// True if the pod's replacement needs the pod network, and may run on an unproven node that is uncordoned.
     private func mayTestUnprovenNode(_ pod: Pod, _ cluster: LiveCluster) -> Bool {
         if pod.isInHostNetwork || pod.drainBehavior == .leavesWithNode { return false }
-        let requirements = PodNodeRequirements(
+        let requirements = SchedulingRequirements(
             of: pod,
             images: ImageRequirements(),
             volumes: cluster.snapshot.volumes(of: pod)
@@ -186,7 +186,7 @@ extension RunStateMachine {
 
 /// Protects the last healthy pod of each workload from eviction. Used while an uncordoned node has not started any pod
 /// since its maintenance, and so may be broken.
-struct LastHealthyPodEvictionGuard {
+struct LastReplicaGuard {
     private var healthy: [WorkloadID: Int]
 
     /// - Parameter leaving: pods by UID that the run has evicted, and that the cluster may still show as healthy.

@@ -14,7 +14,7 @@ extension RunStateMachine {
         guard maySkip(node) else { return }
         nodes[node]?.skippedBy = who
         if nodes[node]?.phase == .pending, nodes[node]?.needsUncordon == false {
-            pendingSkips[node] = SkipReason.requested(by: who)
+            pendingSkips[node] = NodeSkipReason.requested(by: who)
         }
     }
 
@@ -26,12 +26,12 @@ extension RunStateMachine {
         guard let who = progress.skippedBy, maySkip(node) else { return nil }
         if hasEffectInFlight(node) { return [] }
         if progress.isSafeToUncordon {
-            let reason = SkipReason.requested(by: who)
+            let reason = NodeSkipReason.requested(by: who)
             return [progress.needsUncordon ? .uncordon(node: node) : .record(.skipped(node: node, because: reason))]
         }
         let steps = spec.steps[node, default: []].count
         let reason =
-            "\(SkipReason.requested(by: who).text), with \(progress.stepsDone) of \(steps.counted("step")) done"
+            "\(NodeSkipReason.requested(by: who).text), with \(progress.stepsDone) of \(steps.counted("step")) done"
         return [.record(.nodeFailed(node: node, phase: progress.phase, reason: reason))]
     }
 }

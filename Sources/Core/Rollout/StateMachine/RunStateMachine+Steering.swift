@@ -13,7 +13,7 @@ extension RunStateMachine {
         if effects.contains(where: \.needsTaintsRemoved) || (awaitedWindowStart != nil && stopReason == nil) {
             taintEffects = steer(to: [])
         } else if spec.steers, effects.contains(where: \.isProof) {
-            taintEffects = steer(to: PendingMaintenanceTaintTargets.nodes(of: spec.waves, at: waveIndex))
+            taintEffects = steer(to: NodesToTaint.nodes(of: spec.waves, at: waveIndex))
         } else {
             taintEffects = nil
         }
@@ -31,8 +31,8 @@ extension RunStateMachine {
         return [
             .steer(
                 nodes: wanted.sorted(),
-                mark: areTaintsConfirmed ? [] : wanted.sorted(),
-                unmark: taintedNodes.subtracting(wanted).sorted()
+                taint: areTaintsConfirmed ? [] : wanted.sorted(),
+                untaint: taintedNodes.subtracting(wanted).sorted()
             )
         ]
     }
@@ -50,7 +50,7 @@ extension RunEffect {
 
     var isProof: Bool {
         switch self {
-        case .prove, .proveEarlyStart: true
+        case .validateWave, .validateEarlyStart: true
         default: false
         }
     }

@@ -42,7 +42,9 @@ extension RunStateMachine {
                 WaitDescription($0.text(), since: progress.since, until: verificationDeadline(progress))
             }
         case .returning:
-            let closed = spec.gates.nodes.first { !openGates.contains(GateAtRunPoint(gate: $0, place: .node(node))) }
+            let closed = spec.gates.nodes.first {
+                !openGates.contains(TriggeredHealthGate(gate: $0, point: .node(node)))
+            }
             return WaitDescription(closed.map { "gate \u{201C}\($0)\u{201D}" } ?? "its uncordon", since: progress.since)
         case .returned: return returnedWait(node, progress, cluster)
         case .failed:

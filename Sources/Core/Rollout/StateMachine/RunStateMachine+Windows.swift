@@ -20,7 +20,7 @@ extension RunStateMachine {
         let reason =
             "wave \(wave.number) waits for the maintenance window that opens at \(spec.windows.text(start))"
         if spec.isUnattended { return haltUntilWindow(wave, reason) }
-        return (pauseReason == reason ? [] : [.record(.held(reason: reason))]) + [.wake(at: start)]
+        return (pauseReason == reason ? [] : [.record(.nodeStartsPaused(reason: reason))]) + [.wake(at: start)]
     }
 
     /// Halts an unattended run until the next maintenance window: the process ends instead of sleeping. Nodes in
@@ -97,6 +97,8 @@ extension RunStateMachine {
             return effects.isEmpty && hasOnlyCancellableEffects && !isChecking
                 ? [.record(.halted(reason: reason, code: .awaitsWindow))] : effects
         }
-        return effects + (pauseReason == reason ? [] : [.record(.held(reason: reason))]) + [.wake(at: opening)]
+        return effects + (pauseReason == reason ? [] : [.record(.nodeStartsPaused(reason: reason))]) + [
+            .wake(at: opening)
+        ]
     }
 }

@@ -38,7 +38,7 @@ package struct RunStateMachine: Sendable {
     package internal(set) var isHurried = false
     /// True if the run is being aborted. Restored from the journal.
     package internal(set) var isAborting = false
-    package internal(set) var openGates: Set<GateAtRunPoint> = []
+    package internal(set) var openGates: Set<TriggeredHealthGate> = []
     /// The name of the gate (a user-defined check) whose failure stopped the run, with the reason. Restored from the
     /// journal.
     package internal(set) var failedGate: String?
@@ -48,7 +48,7 @@ package struct RunStateMachine: Sendable {
     package internal(set) var pauseReason: String?
     package internal(set) var conclusion: RunConclusion?
     /// The machine-readable reason why the run last halted. Restored from the journal.
-    var haltCode: HaltCode?
+    var haltCode: HaltReasonCode?
     /// The progress of moving pods to emptier nodes after the last wave. Restored from the journal.
     var rebalanceProgress = RebalanceProgress()
 
@@ -96,7 +96,7 @@ package struct RunStateMachine: Sendable {
     /// Not restored from the journal.
     var replicas = LastKnownReplicas()
     /// The cached node counts. Nil if they have to be computed again.
-    private var cachedCounts: NodeCounts?
+    private var cachedCounts: NodeProgressCounts?
     /// The pods that were scheduled to cordoned nodes, by node. Rebuilt from the live cluster and `evictedPods` after a
     /// resume.
     var returnedPods: [String: ReturnedPods] = [:]
@@ -112,7 +112,7 @@ package struct RunStateMachine: Sendable {
     /// The nodes that are about to be skipped, each with the reason. Either a user or another tool has changed the
     /// node's cordon, or a user has asked to skip the node. Only the skip requests of users are restored from the
     /// journal.
-    var pendingSkips: [String: SkipReason] = [:]
+    var pendingSkips: [String: NodeSkipReason] = [:]
     /// The pods that the run has evicted, by node. Restored from the journal.
     var evictedPods: [String: [EvictedPod]] = [:]
     var inFlight = InFlightEffects()
@@ -170,7 +170,7 @@ package struct RunStateMachine: Sendable {
         switch input {
         case .recorded(let event): apply(event, at: instant)
         case .unproven(let wave, let reason):
-            inFlight.remove { $0 == .prove(wave: wave) }
+            inFlight.remove { $0 == .validateWave(wave: wave) }
             proofFailure = reason
             proofDue = now + .seconds(2)
             startProofCooldown()
@@ -233,9 +233,9 @@ package struct RunStateMachine: Sendable {
     }
 
     /// Returns the counts of all nodes by state, from the cache if possible.
-    package mutating func nodeCounts() -> NodeCounts {
+    package mutating func nodeCounts() -> NodeProgressCounts {
         if let cachedCounts { return cachedCounts }
-        let fresh = NodeCounts(
+        let fresh = NodeProgressCounts(
             unrecovered: (wave?.nodes ?? []).filter { nodes[$0]?.phase != .recovered },
             unavailable: nodes.values.count { $0.isCordoned || $0.phase == .admitted },
             done: nodes.values.count { [.returned, .recovered, .skipped].contains($0.phase) }
@@ -268,7 +268,7 @@ package struct RunStateMachine: Sendable {
 
 /// A summary of all nodes of a run. It is cached until a node makes progress, so that a decision in a large run does
 /// not scan all nodes.
-package struct NodeCounts: Sendable {
+package struct NodeProgressCounts: Sendable {
     /// The nodes of the current wave that have not recovered yet.
     package var unrecovered: [String]
     /// The number of nodes that are cordoned, or about to be.

@@ -51,7 +51,7 @@ package struct MaintenanceWindow: Hashable, Sendable {
 }
 
 /// All maintenance windows of a cluster. Without any window, maintenance is always allowed.
-package struct WindowSchedule: Hashable, Sendable {
+package struct MaintenanceWindowSchedule: Hashable, Sendable {
     package var windows: [MaintenanceWindow]
     /// The offset of the run's internal clock, which may be ahead of the wall clock. All times that this type takes and
     /// returns include this offset.

@@ -7,7 +7,7 @@ package struct Playbook: Codable, Hashable, Sendable {
     /// A script that decides whether a node needs maintenance: exit code 0 means yes, 1 means no. Nil if every node
     /// needs it.
     package var needed: String?
-    package var stages: [PlaybookStepsForRoles]
+    package var stages: [RoleSpecificSteps]
     /// How long a node may take to come back from a reboot.
     package var rebootTimeout: Duration
     /// The only nodes that the playbook may run on. Nil allows all nodes.
@@ -19,7 +19,7 @@ package struct Playbook: Codable, Hashable, Sendable {
     package var file: String
     package var requires = PlaybookRequirements()
     /// The included files of shell functions. Every script of the playbook loads them in this order.
-    package var functions: [PlaybookFunctions] = []
+    package var functions: [PlaybookShellLibrary] = []
 
     package static let defaultRebootTimeout: Duration = .seconds(600)
 
@@ -28,7 +28,7 @@ package struct Playbook: Codable, Hashable, Sendable {
         description: String = "",
         inputs: [PlaybookInput] = [],
         needed: String? = nil,
-        stages: [PlaybookStepsForRoles],
+        stages: [RoleSpecificSteps],
         rebootTimeout: Duration = defaultRebootTimeout,
         nodes: [PlaybookNodeName]? = nil,
         needsPatch: Bool = false,
@@ -87,7 +87,7 @@ package struct Playbook: Codable, Hashable, Sendable {
 }
 
 /// The steps of a playbook for a set of node roles.
-package struct PlaybookStepsForRoles: Codable, Hashable, Sendable {
+package struct RoleSpecificSteps: Codable, Hashable, Sendable {
     package var roles: Set<PlaybookNodeRole>
     /// Read-only checks. They run in `plan --ssh`, and at the start of a run.
     package var preflight: [PlaybookStep]

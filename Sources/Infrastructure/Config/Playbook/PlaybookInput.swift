@@ -60,17 +60,17 @@ package enum PlaybookInputError: Error, Hashable, Sendable, CustomStringConverti
 
 extension Playbook {
     /// Returns the value of each declared input: the given value, else the default, else an empty string.
-    package func resolveInputs(given: [String: String]) throws(PlaybookInputError) -> [String: String] {
+    package func resolveInputs(provided: [String: String]) throws(PlaybookInputError) -> [String: String] {
         let known = inputs.map(\.name)
-        var problems = given.keys.sorted().filter { !known.contains($0) }.map { name in
+        var problems = provided.keys.sorted().filter { !known.contains($0) }.map { name in
             PlaybookInputProblem.unknown(name: name, nearest: SpellingSuggestion.nearest(to: name, in: known))
         }
         var values: [String: String] = [:]
         for input in inputs {
-            if input.required, given[input.name] == nil {
+            if input.required, provided[input.name] == nil {
                 problems.append(.missing(name: input.name, description: input.description))
             }
-            let value = given[input.name] ?? input.default ?? ""
+            let value = provided[input.name] ?? input.default ?? ""
             values[input.name] = value
             if value.utf8.contains(0) { problems.append(.containsNUL(name: input.name)) }
             if value.utf8.count > RemoteScriptRenderer.maxTextBytes {
@@ -83,11 +83,12 @@ extension Playbook {
 
     /// Returns the input values. If an input gives the start of an upload's local path and its value is relative, the
     /// value is made absolute.
-    package func resolvingUploadPaths(_ given: [String: String], _ absolute: (String) -> String) -> [String: String] {
+    package func resolvingUploadPaths(_ provided: [String: String], _ absolute: (String) -> String) -> [String: String]
+    {
         let uploads = stages.flatMap { $0.prepare + $0.steps }.flatMap(\.uploads)
         let paths = Set(uploads.compactMap(\.file.leadingVariable))
         return Dictionary(
-            uniqueKeysWithValues: given.map { name, value in
+            uniqueKeysWithValues: provided.map { name, value in
                 let isRelativePath = paths.contains(name) && !value.isEmpty && !value.hasPrefix("/")
                 return (name, isRelativePath ? absolute(value) : value)
             }

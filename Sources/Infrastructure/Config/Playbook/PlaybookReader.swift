@@ -34,18 +34,18 @@ struct PlaybookReader {
 
     /// A stage (the steps for a set of node roles), with the YAML position of each entry of its `prepare` and `steps`.
     /// Error messages use the positions.
-    private typealias LocatedStepsForRoles = (stage: PlaybookStepsForRoles, places: [LocatedYAML])
+    private typealias LocatedStepsForRoles = (stage: RoleSpecificSteps, places: [YAMLValueWithLocation])
 
     func read(_ text: String) throws(YAMLValidationError) -> Playbook {
         let report = YAMLDiagnosticCollector(file: file, emptyValue: .refused)
-        let root = LocatedYAML.root(of: text, report: report)
+        let root = YAMLValueWithLocation.root(of: text, report: report)
         if root == nil, report.isEmpty {
             report.add("the playbook is empty", fix: "it needs at least `name` and `steps`", line: 1, column: 1)
         }
         return try report.finish(root.flatMap(playbook))
     }
 
-    private func playbook(_ root: LocatedYAML) -> Playbook? {
+    private func playbook(_ root: YAMLValueWithLocation) -> Playbook? {
         guard let document = root.mapping(keys: PlaybookYAMLSection.document.keys) else { return nil }
         let name = isIncluded ? "included" : document.required("name").flatMap(Self.identifier)
         var playbook = Playbook(name: name ?? "", stages: [], file: file)
@@ -86,7 +86,7 @@ struct PlaybookReader {
     }
 
     /// Reads a name that is safe to use in file names, the journal and tables.
-    private static func identifier(_ node: LocatedYAML) -> String? {
+    private static func identifier(_ node: YAMLValueWithLocation) -> String? {
         guard let name = node.singleLine("the name") else { return nil }
         let isPlain = name.unicodeScalars.allSatisfy {
             $0.isASCII && ($0.properties.isAlphabetic || $0.isDigitOrNamePunctuation)
@@ -97,7 +97,7 @@ struct PlaybookReader {
         return name
     }
 
-    private static func nodeNames(_ node: LocatedYAML) -> [PlaybookNodeName]? {
+    private static func nodeNames(_ node: YAMLValueWithLocation) -> [PlaybookNodeName]? {
         guard let items = node.items(of: "node names") else { return nil }
         guard !items.isEmpty else {
             return node.reportProblem("names no node", fix: "take the key out to allow every node")
@@ -131,18 +131,18 @@ struct PlaybookReader {
             stages = items.compactMap { stage($0, reader) }
         case (false, true):
             guard let steps = document["steps"].flatMap(reader.steps) else { return nil }
-            stages = [(PlaybookStepsForRoles(steps: steps.map(\.step)), steps.map(\.name))]
+            stages = [(RoleSpecificSteps(steps: steps.map(\.step)), steps.map(\.name))]
         }
         if let prepare = document["prepare"].flatMap(reader.preparations) {
-            stages.insert((PlaybookStepsForRoles(prepare: prepare.map(\.step)), prepare.map(\.name)), at: 0)
+            stages.insert((RoleSpecificSteps(prepare: prepare.map(\.step)), prepare.map(\.name)), at: 0)
         }
         if let preflight = document["preflight"].flatMap(reader.preflight) {
-            stages.insert((PlaybookStepsForRoles(preflight: preflight), []), at: 0)
+            stages.insert((RoleSpecificSteps(preflight: preflight), []), at: 0)
         }
         return stages
     }
 
-    private static func stage(_ node: LocatedYAML, _ reader: PlaybookStepReader) -> LocatedStepsForRoles? {
+    private static func stage(_ node: YAMLValueWithLocation, _ reader: PlaybookStepReader) -> LocatedStepsForRoles? {
         guard let stage = node.mapping(keys: PlaybookYAMLSection.stage.keys) else { return nil }
         let roles = stage.required("roles").flatMap(roles)
         let preflight = stage["preflight"].flatMap(reader.preflight) ?? []
@@ -153,7 +153,7 @@ struct PlaybookReader {
             ? stage["steps"].map(reader.steps) ?? [] : stage.required("steps").flatMap(reader.steps)
         guard let roles, let steps else { return nil }
         return (
-            PlaybookStepsForRoles(
+            RoleSpecificSteps(
                 roles: roles,
                 preflight: preflight,
                 prepare: prepare.map(\.step),
@@ -163,7 +163,7 @@ struct PlaybookReader {
         )
     }
 
-    private static func roles(_ node: LocatedYAML) -> Set<PlaybookNodeRole>? {
+    private static func roles(_ node: YAMLValueWithLocation) -> Set<PlaybookNodeRole>? {
         guard let items = node.items(of: "roles") else { return nil }
         if items.isEmpty { node.reportProblem("names no role") }
         var roles: Set<PlaybookNodeRole> = []
@@ -191,7 +191,7 @@ struct PlaybookReader {
         }
     }
 
-    private static func inputs(_ node: LocatedYAML) -> [PlaybookInput]? {
+    private static func inputs(_ node: YAMLValueWithLocation) -> [PlaybookInput]? {
         guard let declared = node.mapping(of: "a name for each input") else { return nil }
         return declared.entries.compactMap { entry in
             let name = entry.name
@@ -209,7 +209,7 @@ struct PlaybookReader {
         }
     }
 
-    private static func input(_ name: String, _ node: LocatedYAML) -> PlaybookInput? {
+    private static func input(_ name: String, _ node: YAMLValueWithLocation) -> PlaybookInput? {
         guard let keys = node.mapping(keys: PlaybookYAMLSection.input.keys) else { return nil }
         let input = PlaybookInput(
             name: name,
@@ -246,7 +246,7 @@ extension Playbook {
         inputs = (inputs.filter { old in !new.contains { $0.name == old.name } } + new).sorted { $0.name < $1.name }
     }
 
-    fileprivate mutating func add(functions new: [PlaybookFunctions]) {
+    fileprivate mutating func add(functions new: [PlaybookShellLibrary]) {
         for file in new where !functions.contains(where: { $0.text == file.text }) { functions.append(file) }
     }
 }

@@ -37,7 +37,7 @@ package struct PlaybookRequirements: Codable, Hashable, Sendable {
 
 extension PlaybookRequirements {
     /// Reads `requires`. Each key that is present replaces the list from an included playbook.
-    mutating func read(_ node: LocatedYAML) {
+    mutating func read(_ node: YAMLValueWithLocation) {
         guard let keys = node.mapping(keys: PlaybookYAMLSection.requires.keys) else { return }
         if let node = keys["purpose"] { purposes = node.oneOrMore.compactMap { $0.choice(SupportedPlanKind.self) } }
         if let node = keys["distributions"] {
@@ -55,7 +55,7 @@ extension PlaybookRequirements {
         programs += other.programs.filter { !programs.contains($0) }
     }
 
-    private static func alternatives(_ node: LocatedYAML) -> [String]? {
+    private static func alternatives(_ node: YAMLValueWithLocation) -> [String]? {
         guard let text = node.singleLine("the program") else { return nil }
         let names = text.split(separator: "|", omittingEmptySubsequences: false).map { $0.split(separator: " ") }
         guard names.allSatisfy({ $0.count == 1 }) else {
@@ -65,7 +65,7 @@ extension PlaybookRequirements {
     }
 }
 
-extension LocatedYAML {
+extension YAMLValueWithLocation {
     /// The items of a list. A single value stands for a list with one item.
-    var oneOrMore: [LocatedYAML] { isList ? items(of: "values") ?? [] : [self] }
+    var oneOrMore: [YAMLValueWithLocation] { isList ? items(of: "values") ?? [] : [self] }
 }

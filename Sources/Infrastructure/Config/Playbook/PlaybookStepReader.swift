@@ -13,10 +13,10 @@ final class PlaybookStepReader {
     }
 
     /// Parses a list of steps. Returns each with the YAML position of its name.
-    func steps(_ node: LocatedYAML) -> [(step: PlaybookStep, name: LocatedYAML)]? {
+    func steps(_ node: YAMLValueWithLocation) -> [(step: PlaybookStep, name: YAMLValueWithLocation)]? {
         guard let items = node.items(of: "steps") else { return nil }
         guard !items.isEmpty else { return node.reportProblem("has no step") }
-        return items.flatMap { item -> [(step: PlaybookStep, name: LocatedYAML)] in
+        return items.flatMap { item -> [(step: PlaybookStep, name: YAMLValueWithLocation)] in
             guard let keys = item.mapping(keys: PlaybookYAMLSection.step.keys) else { return [] }
             if keys.has("include") { return includedSteps(keys) ?? [] }
             return step(keys).map { [$0] } ?? []
@@ -24,7 +24,7 @@ final class PlaybookStepReader {
     }
 
     /// Parses the read-only preflight checks.
-    func preflight(_ node: LocatedYAML) -> [PlaybookStep]? {
+    func preflight(_ node: YAMLValueWithLocation) -> [PlaybookStep]? {
         guard let items = node.items(of: "checks") else { return nil }
         guard !items.isEmpty else { return node.reportProblem("has no check") }
         return items.compactMap { item in
@@ -33,14 +33,14 @@ final class PlaybookStepReader {
         }
     }
 
-    private func includedSteps(_ keys: YAMLMapping) -> [(step: PlaybookStep, name: LocatedYAML)]? {
+    private func includedSteps(_ keys: YAMLMapping) -> [(step: PlaybookStep, name: YAMLValueWithLocation)]? {
         guard keys.entries.count == 1 else {
             return keys.node.reportProblem("`include` stands with other keys", fix: "give it a list item of its own")
         }
         guard let node = keys["include"], let content = includes.content(node) else { return nil }
         guard case .playbook(let other) = content, other.needed == nil, other.nodes == nil,
             other.requires == PlaybookRequirements(),
-            other.stages.allSatisfy({ $0 == PlaybookStepsForRoles(steps: $0.steps) })
+            other.stages.allSatisfy({ $0 == RoleSpecificSteps(steps: $0.steps) })
         else {
             return node.reportProblem(
                 "only a file with `steps`, `inputs` and functions can be included among steps",
@@ -52,7 +52,7 @@ final class PlaybookStepReader {
     }
 
     /// Parses the `prepare` steps. They run while the node is in service, so they must not reboot.
-    func preparations(_ node: LocatedYAML) -> [(step: PlaybookStep, name: LocatedYAML)]? {
+    func preparations(_ node: YAMLValueWithLocation) -> [(step: PlaybookStep, name: YAMLValueWithLocation)]? {
         guard let steps = steps(node) else { return nil }
         for (step, name) in steps where step.reboot {
             name.reportProblem("`\(step.name)` reboots a node that is in service", fix: "move the step to `steps`")
@@ -60,7 +60,7 @@ final class PlaybookStepReader {
         return steps
     }
 
-    private func step(_ keys: YAMLMapping) -> (step: PlaybookStep, name: LocatedYAML)? {
+    private func step(_ keys: YAMLMapping) -> (step: PlaybookStep, name: YAMLValueWithLocation)? {
         let name = keys.required("name")
         let text = name?.singleLine("the name")
         let step = PlaybookStep(
@@ -83,7 +83,7 @@ final class PlaybookStepReader {
         return (step, name)
     }
 
-    func script(_ node: LocatedYAML) -> String? {
+    func script(_ node: YAMLValueWithLocation) -> String? {
         guard let text = node.text() else { return nil }
         guard !text.allSatisfy(\.isWhitespace) else { return node.reportProblem("the script is empty") }
         guard text.utf8.count <= RemoteScriptRenderer.maxTextBytes else {

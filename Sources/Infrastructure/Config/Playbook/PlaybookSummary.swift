@@ -43,7 +43,7 @@ package struct PlaybookSummary: Encodable, Sendable {
     var description: String
     var requires: PlaybookRequirements
     /// The included shell functions.
-    var functions: [PlaybookFunctions]
+    var functions: [PlaybookShellLibrary]
     var inputs: [Input]
     var nodes: [String]?
     /// The script that decides whether a node needs maintenance.
@@ -59,7 +59,7 @@ package struct PlaybookSummary: Encodable, Sendable {
         functions = playbook.functions
         nodes = playbook.nodes?.map(\.name)
         needed = playbook.needed
-        rebootTimeout = DurationText.format(playbook.rebootTimeout)
+        rebootTimeout = DurationSyntax.format(playbook.rebootTimeout)
         inputs = playbook.inputs.map {
             Input(
                 name: $0.name,
@@ -98,7 +98,7 @@ extension PlaybookSummary.Step {
             reboot: step.reboot,
             verify: step.verify,
             undo: step.undo,
-            timeout: DurationText.format(step.timeout),
+            timeout: DurationSyntax.format(step.timeout),
             retries: step.retries,
             become: step.become
         )

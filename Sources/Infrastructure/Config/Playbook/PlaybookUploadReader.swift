@@ -4,14 +4,14 @@ struct PlaybookUploadReader {
     let variables: [String]
 
     /// Parses one upload, or a list of uploads.
-    func uploads(_ node: LocatedYAML) -> [PlaybookUpload]? {
+    func uploads(_ node: YAMLValueWithLocation) -> [PlaybookUpload]? {
         guard node.isList else { return upload(node).map { [$0] } }
         guard let items = node.items(of: "uploads") else { return nil }
         guard !items.isEmpty else { return node.reportProblem("uploads nothing", fix: "take `upload` out") }
         return items.compactMap(upload)
     }
 
-    private func upload(_ node: LocatedYAML) -> PlaybookUpload? {
+    private func upload(_ node: YAMLValueWithLocation) -> PlaybookUpload? {
         guard let keys = node.mapping(keys: PlaybookYAMLSection.upload.keys) else { return nil }
         let isFolder = keys.has("folder")
         for key in ["file", "sha256"] where isFolder {
@@ -29,7 +29,7 @@ struct PlaybookUploadReader {
         return file == nil || target == nil ? nil : upload
     }
 
-    private func path(_ node: LocatedYAML, _ what: String) -> PlaybookPathTemplate? {
+    private func path(_ node: YAMLValueWithLocation, _ what: String) -> PlaybookPathTemplate? {
         guard let line = node.singleLine(what) else { return nil }
         let text = PlaybookPathTemplate(line)
         guard let names = text.variableNames else {
@@ -42,7 +42,7 @@ struct PlaybookUploadReader {
         return text
     }
 
-    private func absolutePath(_ node: LocatedYAML, isFolder: Bool) -> PlaybookPathTemplate? {
+    private func absolutePath(_ node: YAMLValueWithLocation, isFolder: Bool) -> PlaybookPathTemplate? {
         guard let text = path(node, "the path on the node") else { return nil }
         guard text.text.hasPrefix("/") || text.text.hasPrefix("${") else {
             return node.reportProblem("`\(text.text)` is no absolute path", fix: "begin it with `/`")
@@ -53,7 +53,7 @@ struct PlaybookUploadReader {
         return text
     }
 
-    private func digest(_ node: LocatedYAML) -> String? {
+    private func digest(_ node: YAMLValueWithLocation) -> String? {
         guard let line = node.singleLine("the digest") else { return nil }
         guard line.utf8.count == 64, line.allSatisfy(\.isHexDigit) else {
             return node.reportProblem(
@@ -65,7 +65,7 @@ struct PlaybookUploadReader {
     }
 
     /// Parses an octal file mode, as chmod(1) accepts it.
-    private func mode(_ node: LocatedYAML) -> UInt32? {
+    private func mode(_ node: YAMLValueWithLocation) -> UInt32? {
         guard let written = node.scalarText, (3...4).contains(written.utf8.count), let mode = UInt32(written, radix: 8)
         else {
             return node.reportProblem(

@@ -3,7 +3,7 @@
 /// The settings parser, the command line, the help and the shell completion are all generated from ``table``.
 package struct PolicyOption: Sendable {
     /// A command that accepts a flag.
-    package enum CommandAcceptingFlag: Sendable {
+    package enum SupportedCommand: Sendable {
         case plan
         case drain
         /// `run` and `resume`.
@@ -11,7 +11,7 @@ package struct PolicyOption: Sendable {
     }
 
     /// The syntax of a flag on the command line.
-    package enum FlagForm: Hashable, Sendable {
+    package enum FlagSyntax: Hashable, Sendable {
         /// `--name` or `--no-name`.
         case toggle
         /// The flag takes one value. If `choices` is not empty, the value must be in it.
@@ -23,21 +23,21 @@ package struct PolicyOption: Sendable {
     package struct Flag: Sendable {
         /// The flag's name, without the leading dashes.
         package var name: String
-        package var commands: Set<CommandAcceptingFlag>
+        package var commands: Set<SupportedCommand>
         package var help: String
         /// The placeholder for the value in the help. If nil, the flag's name is used.
         package var valueName: String?
 
-        init(_ name: String, of commands: Set<CommandAcceptingFlag>, value valueName: String? = nil, _ help: String) {
+        init(_ name: String, of commands: Set<SupportedCommand>, value valueName: String? = nil, _ help: String) {
             (self.name, self.commands, self.help, self.valueName) = (name, commands, help, valueName)
         }
     }
 
     package let key: String
     package let flag: Flag?
-    package let form: FlagForm
+    package let form: FlagSyntax
     /// Reads the key's value into the policy. An invalid value is reported at its YAML position and changes nothing.
-    let read: @Sendable (LocatedYAML, inout PolicySettings) -> Void
+    let read: @Sendable (YAMLValueWithLocation, inout PolicySettings) -> Void
     /// Applies the flag's values in order. A toggle passes `true` or `false`. Throws `InvalidOptionValueError`.
     package let applyFlag: @Sendable (_ typed: [String], inout PolicySettings) throws -> Void
     /// The orchestrators (such as Kubernetes or Docker Swarm) that support this option with the value that it has in

@@ -18,7 +18,7 @@ package struct PolicySettings: Hashable, Sendable {
     }
 
     /// How many nodes of a pool may be out of service at once.
-    package struct Pool: Hashable, Sendable {
+    package struct NodePoolLimit: Hashable, Sendable {
         package var selector: LabelSelector
         package var maxOut: CountOrPercent
 
@@ -52,7 +52,7 @@ package struct PolicySettings: Hashable, Sendable {
                 self = text == "evict" ? .evict : .never
                 return
             }
-            guard text.hasPrefix("wait:"), let limit = DurationText.parse(text.dropFirst(5)), limit > .zero else {
+            guard text.hasPrefix("wait:"), let limit = DurationSyntax.parse(text.dropFirst(5)), limit > .zero else {
                 return nil
             }
             self = .wait(upTo: limit)
@@ -84,7 +84,7 @@ package struct PolicySettings: Hashable, Sendable {
     package var maxOut = CountOrPercent.count(1)
     /// How many nodes of one zone may be out of service at once. Nil sets no limit.
     package var perZone: CountOrPercent?
-    package var pools: [Pool] = []
+    package var pools: [NodePoolLimit] = []
     package var oneZoneAtATime = false
     package var defaultBudget = DefaultDisruptionBudget.maxUnavailable(.count(1))
     package var canary: Canary?
@@ -103,14 +103,14 @@ package struct PolicySettings: Hashable, Sendable {
     package var waivers: [Waiver] = []
     /// Once the maintenance of this many nodes has failed, the run starts no further node.
     package var maxFailures = 1
-    package var onFailure = OnFailure.hold
-    package var onDrift = OnDrift.replan
+    package var onFailure = NodeFailureAction.hold
+    package var onDrift = ClusterDriftAction.replan
     package var pace = NextWaveStartMode.eager
     /// How many extra nodes may be drained in advance, while `maxOut` nodes are already in maintenance. Nil for none.
     package var drainAhead: CountOrPercent?
     /// The maximum number of concurrent evictions on all nodes together. Nil sets no limit.
     package var podsAtOnce: Int?
-    package var onWindowClose = OnWindowClose.finish
+    package var onWindowClose = WindowEndAction.finish
 
     /// Controls when the nodes of the next wave start.
     package enum NextWaveStartMode: String, CaseIterable, Hashable, Sendable {
@@ -122,7 +122,7 @@ package struct PolicySettings: Hashable, Sendable {
     }
 
     /// The action for nodes that are out of service when a maintenance window closes.
-    package enum OnWindowClose: String, CaseIterable, Hashable, Sendable {
+    package enum WindowEndAction: String, CaseIterable, Hashable, Sendable {
         case finish
         /// The maintenance of these nodes pauses after the current playbook step, and continues in the next maintenance
         /// window.
@@ -130,7 +130,7 @@ package struct PolicySettings: Hashable, Sendable {
     }
 
     /// The action for a node whose maintenance failed.
-    package enum OnFailure: String, CaseIterable, Hashable, Sendable {
+    package enum NodeFailureAction: String, CaseIterable, Hashable, Sendable {
         /// The node stays cordoned, so that the user can inspect it.
         case hold
         /// If every executed step has an `undo` script, the steps are undone and the node returns to service.
@@ -138,7 +138,7 @@ package struct PolicySettings: Hashable, Sendable {
     }
 
     /// The action of a run if the cluster has changed since the plan was made.
-    package enum OnDrift: String, CaseIterable, Hashable, Sendable {
+    package enum ClusterDriftAction: String, CaseIterable, Hashable, Sendable {
         case replan
         case halt
     }

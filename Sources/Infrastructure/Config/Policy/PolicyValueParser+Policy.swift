@@ -44,7 +44,7 @@ extension PolicyValueParser<PolicySettings.DefaultDisruptionBudget> {
     private static let zeroMeans = "no pod without a budget of its own could ever be evicted"
 }
 
-extension PolicyValueParser<[PolicySettings.Pool]> {
+extension PolicyValueParser<[PolicySettings.NodePoolLimit]> {
     /// A pool from the command line replaces the pool with the same selector in the settings.
     static let pools = Self(
         form: .values,
@@ -55,16 +55,16 @@ extension PolicyValueParser<[PolicySettings.Pool]> {
         }
     )
 
-    private static func pool(at node: LocatedYAML) -> PolicySettings.Pool? {
+    private static func pool(at node: YAMLValueWithLocation) -> PolicySettings.NodePoolLimit? {
         guard let keys = node.mapping(keys: SettingsSection.pool.keys) else { return nil }
         let selector = keys.required("label").flatMap { $0.selector() }
         let maxOut = keys.required("maxOut").flatMap(PolicyValueParser<CountOrPercent>.nodeLimit.read)
         guard let selector, let maxOut else { return nil }
-        return PolicySettings.Pool(selector: selector, maxOut: maxOut)
+        return PolicySettings.NodePoolLimit(selector: selector, maxOut: maxOut)
     }
 
     /// Parses `SELECTOR=N` or `SELECTOR=N%`. The selector may itself contain equals signs.
-    private static func pool(typed text: String) throws -> PolicySettings.Pool {
+    private static func pool(typed text: String) throws -> PolicySettings.NodePoolLimit {
         guard let sign = text.lastIndex(of: "="), sign > text.startIndex else {
             throw InvalidOptionValueError("write it as SELECTOR=N or SELECTOR=N%, for example pool=gpu=1")
         }
@@ -74,7 +74,7 @@ extension PolicyValueParser<[PolicySettings.Pool]> {
             )
         }
         let limit = try CountOrPercent(nodeLimit: String(text[text.index(after: sign)...]))
-        return PolicySettings.Pool(selector: selector, maxOut: limit)
+        return PolicySettings.NodePoolLimit(selector: selector, maxOut: limit)
     }
 }
 
@@ -95,7 +95,7 @@ extension PolicyValueParser<PolicySettings.Canary?> {
                 throw InvalidOptionValueError("write it as none, N or N:SOAK, for example 1:5m")
             }
             guard parts.count == 2 else { return PolicySettings.Canary(nodes: nodes) }
-            guard let soak = DurationText.parse(parts[1]) else {
+            guard let soak = DurationSyntax.parse(parts[1]) else {
                 throw InvalidOptionValueError(
                     "\(parts[1]) is not a duration: write the soak time as 90s, 5m or 1h30m, up to 8760h"
                 )
@@ -134,7 +134,7 @@ extension PolicyValueParser<[String]> {
 extension PolicyValueParser<[PolicySettings.Waiver]> {
     static let waivers = Self(read: { $0.items(of: "waivers with `rule`")?.compactMap(waiver(at:)) })
 
-    private static func waiver(at node: LocatedYAML) -> PolicySettings.Waiver? {
+    private static func waiver(at node: YAMLValueWithLocation) -> PolicySettings.Waiver? {
         guard let keys = node.mapping(keys: SettingsSection.waiver.keys) else { return nil }
         let rule = keys.required("rule")?.singleLine("the rule")
         let subject = keys.required("subject")?.singleLine("the subject")

@@ -7,9 +7,9 @@ package struct InvalidOptionValueError: Error, CustomStringConvertible {
 
 /// Parses the value of a policy option, from the settings file and from the command line.
 struct PolicyValueParser<Value: Sendable>: Sendable {
-    var form = PolicyOption.FlagForm.value(choices: [])
+    var form = PolicyOption.FlagSyntax.value(choices: [])
     /// Reads the value from YAML. Returns nil after reporting a problem.
-    var read: @Sendable (LocatedYAML) -> Value?
+    var read: @Sendable (YAMLValueWithLocation) -> Value?
     /// Combines the command-line values with the current value. Nil if nothing changes. Throws
     /// `InvalidOptionValueError`.
     var parse: @Sendable (_ typed: [String], _ current: Value?) throws -> Value? = { _, _ in nil }
@@ -18,8 +18,8 @@ struct PolicyValueParser<Value: Sendable>: Sendable {
 extension PolicyValueParser {
     /// Creates a parser whose command-line value replaces the value from the settings.
     init(
-        _ form: PolicyOption.FlagForm = .value(choices: []),
-        read: @escaping @Sendable (LocatedYAML) -> Value?,
+        _ form: PolicyOption.FlagSyntax = .value(choices: []),
+        read: @escaping @Sendable (YAMLValueWithLocation) -> Value?,
         typed: @escaping @Sendable (String) throws -> Value
     ) {
         self.init(form: form, read: read, parse: { texts, _ in try texts.last.map(typed) })

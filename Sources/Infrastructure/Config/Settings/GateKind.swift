@@ -1,4 +1,4 @@
-extension GateSettings {
+extension HealthGateSettings {
     /// The condition that a gate checks. A gate is a health check that must pass before a run continues.
     package enum Kind: Hashable, Sendable {
         /// The URL answers with a status from 200 to 399.
@@ -22,7 +22,7 @@ extension GateSettings {
 }
 
 /// Parses which kind of check a gate does. A gate is a health check that must pass before a run continues.
-extension GateSettingsReader {
+extension HealthGateSettingsReader {
     private static let kinds = [
         "http", "tcp", "prometheus", "command", "controlPlane", "workloads", "approval", "objective",
     ]
@@ -36,7 +36,7 @@ extension GateSettingsReader {
     /// All keys that an entry of `gates` may have.
     static let keys: [String] = ["name", "at", "timeout", "stable"] + kinds + kindsByKey.keys.sorted()
 
-    static func kind(_ keys: YAMLMapping, _ objectives: [String]?) -> GateSettings.Kind? {
+    static func kind(_ keys: YAMLMapping, _ objectives: [String]?) -> HealthGateSettings.Kind? {
         let presentKinds = kinds.filter { keys[$0] != nil }
         guard presentKinds.count == 1, let kind = presentKinds.first, let value = keys[kind] else {
             return keys.node.reportProblem(
@@ -62,7 +62,7 @@ extension GateSettingsReader {
         }
     }
 
-    private static func prometheus(_ value: LocatedYAML, _ keys: YAMLMapping) -> GateSettings.Kind? {
+    private static func prometheus(_ value: YAMLValueWithLocation, _ keys: YAMLMapping) -> HealthGateSettings.Kind? {
         guard let query = value.singleLine("the query"), let server = keys.required("server").flatMap(url) else {
             return nil
         }
@@ -73,16 +73,16 @@ extension GateSettingsReader {
     }
 
     private static func objective(
-        _ value: LocatedYAML,
+        _ value: YAMLValueWithLocation,
         _ keys: YAMLMapping,
         _ objectives: [String]?
-    ) -> GateSettings.Kind? {
+    ) -> HealthGateSettings.Kind? {
         guard let name = value.singleLine("the objective") else { return nil }
         if let objectives, !objectives.contains(name) {
             let known = objectives.isEmpty ? "there are none" : "there are \(objectives.joined(separator: ", "))"
             return value.reportProblem("`objectives` has none of the name `\(name)`", fix: known)
         }
-        let limit = keys["below"].map(number) ?? GateSettings.defaultMaxBurnRate
+        let limit = keys["below"].map(number) ?? HealthGateSettings.defaultMaxBurnRate
         let time =
             keys["over"].map { $0.scalarText?.hasSuffix("d") == true ? $0.days() : $0.duration() } ?? .seconds(3600)
         guard let limit, let time else { return nil }

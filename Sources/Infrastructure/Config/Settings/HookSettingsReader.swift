@@ -1,9 +1,9 @@
 /// Parses the entries of `hooks`.
 enum HookSettingsReader {
-    static func hook(_ node: LocatedYAML) -> HookSettings? {
+    static func hook(_ node: YAMLValueWithLocation) -> HookSettings? {
         guard let keys = node.mapping(keys: SettingsSection.hook.keys) else { return nil }
         let triggers = keys.required("on")?.choices(of: "moments", HookSettings.Trigger.self)
-        let webhook = keys["webhook"].flatMap(GateSettingsReader.url).map { HookSettings.Target.webhook($0) }
+        let webhook = keys["webhook"].flatMap(HealthGateSettingsReader.url).map { HookSettings.Target.webhook($0) }
         let command = keys["command"]?.text().map { HookSettings.Target.command($0) }
         guard let triggers, let target = webhook ?? command, webhook == nil || command == nil else {
             return triggers == nil ? nil : node.reportProblem("a hook has either `webhook` or `command`")
@@ -19,7 +19,7 @@ enum HookSettingsReader {
     }
 
     /// Nil if any part of the template is invalid.
-    private static func template(_ node: LocatedYAML) -> HookTemplate? {
+    private static func template(_ node: YAMLValueWithLocation) -> HookTemplate? {
         if node.isList {
             let items = node.items(of: "values")?.map(template) ?? []
             return items.contains(nil) ? nil : .list(items.compactMap(\.self))
@@ -28,7 +28,7 @@ enum HookSettingsReader {
         return scalar(node)
     }
 
-    private static func object(_ node: LocatedYAML) -> HookTemplate? {
+    private static func object(_ node: YAMLValueWithLocation) -> HookTemplate? {
         if node.hasMappingAsKey {
             return node.reportProblem("YAML takes `{{…}}` for a mapping here", fix: "put the text in quotes")
         }
@@ -39,7 +39,7 @@ enum HookSettingsReader {
     }
 
     /// As in YAML's core schema, only an unquoted scalar can be a number or a Boolean.
-    private static func scalar(_ node: LocatedYAML) -> HookTemplate? {
+    private static func scalar(_ node: YAMLValueWithLocation) -> HookTemplate? {
         if node.isNull { return .null }
         guard let text = node.text() else { return nil }
         if node.isPlain {

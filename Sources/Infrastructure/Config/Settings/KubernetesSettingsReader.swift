@@ -23,7 +23,7 @@ enum KubernetesSettingsReader {
         return settings
     }
 
-    private static func pathOnNode(_ node: LocatedYAML) -> String? {
+    private static func pathOnNode(_ node: YAMLValueWithLocation) -> String? {
         guard let path = node.singleLine("the path") else { return nil }
         guard path.hasPrefix("/") else {
             return node.reportProblem(
@@ -34,7 +34,7 @@ enum KubernetesSettingsReader {
         return path
     }
 
-    private static func endpoint(_ node: LocatedYAML) -> String? {
+    private static func endpoint(_ node: YAMLValueWithLocation) -> String? {
         guard let text = node.singleLine("the URL") else { return nil }
         guard let url = URL(string: text), ["http", "https"].contains(url.scheme), url.host()?.isEmpty == false else {
             return node.reportProblem(
@@ -46,9 +46,9 @@ enum KubernetesSettingsReader {
     }
 }
 
-extension LocatedYAML {
+extension YAMLValueWithLocation {
     /// Parses the items of a list. A single value counts as a list with one item.
-    func oneOrMore<Item>(of what: String, _ item: (LocatedYAML) -> Item?) -> [Item]? {
+    func oneOrMore<Item>(of what: String, _ item: (YAMLValueWithLocation) -> Item?) -> [Item]? {
         if scalarText != nil { return item(self).map { [$0] } }
         return items(of: what)?.compactMap(item)
     }

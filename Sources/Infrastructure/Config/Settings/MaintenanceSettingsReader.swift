@@ -2,7 +2,7 @@ import ClusterModel
 
 /// Parses the entries of `maintenance`.
 enum MaintenanceSettingsReader {
-    static func all(_ node: LocatedYAML) -> [ScheduledMaintenanceSettings] {
+    static func all(_ node: YAMLValueWithLocation) -> [ScheduledMaintenanceSettings] {
         var names: Set<String> = []
         return (node.items(of: "entries with `playbook`") ?? []).compactMap { node in
             guard let entry = entry(node) else { return nil }
@@ -19,7 +19,7 @@ enum MaintenanceSettingsReader {
         }
     }
 
-    private static func entry(_ node: LocatedYAML) -> ScheduledMaintenanceSettings? {
+    private static func entry(_ node: YAMLValueWithLocation) -> ScheduledMaintenanceSettings? {
         guard let keys = node.mapping(keys: SettingsSection.maintenance.keys),
             let playbook = keys.required("playbook")?.filePath()
         else { return nil }
@@ -36,7 +36,7 @@ enum MaintenanceSettingsReader {
         entry.selector = keys["selector"].flatMap { $0.selector() == nil ? nil : $0.scalarText }
         entry.windows = keys["windows"]?.items(of: "windows")?.compactMap { $0.window() } ?? []
         entry.maxOut = keys["maxOut"].flatMap { $0.countOrPercent(zeroMeans: "no node could ever leave service") }
-        if let choice = keys["onObstacle"]?.choice(ScheduledMaintenanceSettings.OnBlockedNode.self) {
+        if let choice = keys["onObstacle"]?.choice(ScheduledMaintenanceSettings.BlockedNodeAction.self) {
             entry.onObstacle = choice
         }
         if let isPaused = keys["paused"]?.boolean() { entry.isPaused = isPaused }
@@ -44,7 +44,7 @@ enum MaintenanceSettingsReader {
         return entry
     }
 
-    private static func day(_ node: LocatedYAML) -> String? {
+    private static func day(_ node: YAMLValueWithLocation) -> String? {
         guard let text = node.singleLine("a day") else { return nil }
         guard text.wholeMatch(of: /\d{4}-\d{2}-\d{2}/) != nil, Instant(text: "\(text)T00:00:00Z") != nil else {
             return node.reportProblem("is not a day", fix: "write it as 2027-01-02")

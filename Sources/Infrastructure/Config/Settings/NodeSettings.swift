@@ -2,7 +2,7 @@ package import ClusterModel
 
 /// The settings for the nodes that match a name pattern or a label selector.
 package struct NodeSettings: Hashable, Sendable {
-    package enum Match: Hashable, Sendable {
+    package enum NodeMatcher: Hashable, Sendable {
         case name(GlobPattern)
         case label(LabelSelector)
 
@@ -14,10 +14,10 @@ package struct NodeSettings: Hashable, Sendable {
         }
     }
 
-    package var match: Match
+    package var match: NodeMatcher
     package var ssh: NodeSSHSettings
 
-    package init(match: Match, ssh: NodeSSHSettings) {
+    package init(match: NodeMatcher, ssh: NodeSSHSettings) {
         self.match = match
         self.ssh = ssh
     }
@@ -66,13 +66,13 @@ extension Settings {
     /// `ssh`. Defaults are not applied.
     package func sshSettings(to nodeName: String, labels: Labels) -> NodeSSHSettings {
         let matching = nodes.filter { $0.match.matches(name: nodeName, labels: labels) }.map(\.ssh)
-        func given<Value>(_ key: String, _ value: Value) -> Value? { ssh.explicitKeys.contains(key) ? value : nil }
+        func ifExplicit<Value>(_ key: String, _ value: Value) -> Value? { ssh.explicitKeys.contains(key) ? value : nil }
         return NodeSSHSettings(
             host: matching.lazy.compactMap(\.host).first,
-            port: matching.lazy.compactMap(\.port).first ?? given("port", ssh.port),
+            port: matching.lazy.compactMap(\.port).first ?? ifExplicit("port", ssh.port),
             user: matching.lazy.compactMap(\.user).first ?? ssh.user,
             identity: matching.lazy.compactMap(\.identity).first ?? ssh.identity,
-            jump: matching.lazy.compactMap(\.jump).first ?? given("jump", ssh.jump)
+            jump: matching.lazy.compactMap(\.jump).first ?? ifExplicit("jump", ssh.jump)
         )
     }
 

@@ -2,7 +2,7 @@ import ClusterModel
 
 /// Parses the entries of `nodes`.
 enum NodeSettingsReader {
-    static func entry(_ node: LocatedYAML) -> NodeSettings? {
+    static func entry(_ node: YAMLValueWithLocation) -> NodeSettings? {
         guard let keys = node.mapping(keys: SettingsSection.node.keys) else { return nil }
         let match = keys.required("match").flatMap(match)
         guard let ssh = keys.required("ssh")?.mapping(keys: SettingsSection.nodeSSH.keys) else { return nil }
@@ -19,7 +19,7 @@ enum NodeSettingsReader {
         return NodeSettings(match: match, ssh: sshSettings)
     }
 
-    private static func match(_ node: LocatedYAML) -> NodeSettings.Match? {
+    private static func match(_ node: YAMLValueWithLocation) -> NodeSettings.NodeMatcher? {
         guard let keys = node.mapping(keys: SettingsSection.nodeMatch.keys) else { return nil }
         switch (keys["name"], keys["label"]) {
         case (let name?, nil): return name.singleLine("the name").map { .name(GlobPattern($0)) }
@@ -31,7 +31,7 @@ enum NodeSettingsReader {
         }
     }
 
-    private static func host(_ node: LocatedYAML) -> String? {
+    private static func host(_ node: YAMLValueWithLocation) -> String? {
         guard let host = node.singleLine("the host") else { return nil }
         guard !host.contains(where: { $0.isWhitespace || $0 == "@" || $0 == "/" }) else {
             return node.reportProblem(
@@ -43,7 +43,7 @@ enum NodeSettingsReader {
     }
 }
 
-extension LocatedYAML {
+extension YAMLValueWithLocation {
     func selector() -> LabelSelector? {
         guard let text = singleLine("the selector") else { return nil }
         guard let selector = LabelSelector(text: text) else {

@@ -4,7 +4,7 @@ import ClusterModel
 enum ProbeSettingsReader {
     private static let kinds = ["http", "tcp", "command", "prometheus"]
 
-    static func entry(_ node: LocatedYAML) -> ProbeSettings? {
+    static func entry(_ node: YAMLValueWithLocation) -> ProbeSettings? {
         guard let keys = node.mapping(keys: SettingsSection.probe.keys) else { return nil }
         let workload = keys.required("workload").flatMap(workload)
         guard let target = target(keys), let workload else { return nil }
@@ -24,7 +24,7 @@ enum ProbeSettingsReader {
         return probe
     }
 
-    private static func workload(_ node: LocatedYAML) -> String? {
+    private static func workload(_ node: YAMLValueWithLocation) -> String? {
         guard let text = node.singleLine("the workload") else { return nil }
         let parts = text.split(separator: "/", omittingEmptySubsequences: false)
         guard parts.count == 2, !parts.contains(where: \.isEmpty), !text.contains("*") else {
@@ -47,11 +47,11 @@ enum ProbeSettingsReader {
         }
         switch kind {
         case "http":
-            guard let url = GateSettingsReader.url(value) else { return nil }
+            guard let url = HealthGateSettingsReader.url(value) else { return nil }
             let statuses = keys["status"].map(statuses) ?? 200...399
             return statuses.map { (.http(url: url, statuses: $0, body: keys["body"]?.text()), url.urlWithoutSecrets) }
         case "tcp":
-            guard case .tcp(let host, let port)? = GateSettingsReader.address(value) else { return nil }
+            guard case .tcp(let host, let port)? = HealthGateSettingsReader.address(value) else { return nil }
             return (.tcp(host: host, port: port), "\(host):\(port)")
         case "prometheus": return prometheus(value, keys)
         default: return value.text().map { (.command($0), $0.split(separator: "\n").first.map(String.init) ?? $0) }
@@ -59,17 +59,17 @@ enum ProbeSettingsReader {
     }
 
     private static func prometheus(
-        _ value: LocatedYAML,
+        _ value: YAMLValueWithLocation,
         _ keys: YAMLMapping
     ) -> (value: ProbeSettings.Target, name: String)? {
         guard let query = value.singleLine("the query") else { return nil }
-        guard let server = keys.required("server").flatMap(GateSettingsReader.url) else { return nil }
-        let minimum = keys["atLeast"].map(GateSettingsReader.number) ?? 1
+        guard let server = keys.required("server").flatMap(HealthGateSettingsReader.url) else { return nil }
+        let minimum = keys["atLeast"].map(HealthGateSettingsReader.number) ?? 1
         return minimum.map { (.prometheus(query: query, server: server, atLeast: $0), query) }
     }
 
     /// Parses a status or a range of statuses: `200` or `200-299`.
-    private static func statuses(_ node: LocatedYAML) -> ClosedRange<Int>? {
+    private static func statuses(_ node: YAMLValueWithLocation) -> ClosedRange<Int>? {
         guard let text = node.singleLine("the status") else { return nil }
         let ends = text.split(separator: "-", omittingEmptySubsequences: false).map { Int($0) }
         guard (1...2).contains(ends.count), let low = ends[0], let high = ends[ends.count - 1],
@@ -79,7 +79,7 @@ enum ProbeSettingsReader {
     }
 }
 
-extension LocatedYAML {
+extension YAMLValueWithLocation {
     /// Parses a duration that may be less than a second, such as `500ms` or `2s`.
     fileprivate func interval(in milliseconds: ClosedRange<Int64>) -> Duration? {
         guard let text = scalarText, let value = MillisecondDurationParser.parse(text) else {
@@ -98,7 +98,7 @@ extension LocatedYAML {
 /// Parses milliseconds, such as `500ms`, and all forms that ``DurationText`` accepts.
 enum MillisecondDurationParser {
     static func parse(_ text: String) -> Duration? {
-        guard text.hasSuffix("ms") else { return DurationText.parse(text) }
+        guard text.hasSuffix("ms") else { return DurationSyntax.parse(text) }
         return Int(text.dropLast(2)).flatMap { (0...Int(Int32.max)).contains($0) ? .milliseconds($0) : nil }
     }
 }

@@ -2,7 +2,7 @@ package import ClusterModel
 
 /// A scheduled maintenance that `evenkeel maintain` starts automatically in each maintenance window.
 package struct ScheduledMaintenanceSettings: Hashable, Sendable {
-    package enum OnBlockedNode: String, CaseIterable, Hashable, Sendable {
+    package enum BlockedNodeAction: String, CaseIterable, Hashable, Sendable {
         /// Nodes that cannot be drained are skipped, and the other nodes are maintained.
         case skip
         /// If any node cannot be drained, no node is maintained.
@@ -20,7 +20,7 @@ package struct ScheduledMaintenanceSettings: Hashable, Sendable {
     package var windows: [MaintenanceWindowSettings] = []
     /// How many nodes may be out of service at once. If nil, the policy decides.
     package var maxOut: CountOrPercent?
-    package var onObstacle = OnBlockedNode.skip
+    package var onObstacle = BlockedNodeAction.skip
     package var isPaused = false
     /// Dates, such as `2027-01-02`, on which the maintenance does not start. They are in the window's time zone.
     package var skippedDays: Set<String> = []

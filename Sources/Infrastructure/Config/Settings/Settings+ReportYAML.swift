@@ -3,7 +3,7 @@ import Yams
 
 extension Settings {
     private struct ReportSettingsDocument: Encodable {
-        struct Objective: Encodable {
+        struct SLOEntry: Encodable {
             var workload: String
             var selector: String?
             var availability: String
@@ -16,7 +16,7 @@ extension Settings {
             var contract: String?
         }
 
-        var objectives: [Objective]
+        var objectives: [SLOEntry]
         var report: Report
     }
 
@@ -26,7 +26,7 @@ extension Settings {
         if objectives.isEmpty, report == ReportSettings() { return nil }
         let document = ReportSettingsDocument(
             objectives: objectives.map {
-                ReportSettingsDocument.Objective(
+                ReportSettingsDocument.SLOEntry(
                     workload: $0.workload.description,
                     selector: $0.selectorText,
                     // Round to remove floating-point noise.

@@ -19,13 +19,13 @@ package struct Settings: Hashable, Sendable {
     package var policy: PolicySettings
     /// When maintenance is allowed; empty means always.
     package var windows: [MaintenanceWindowSettings]
-    package var gates: [GateSettings]
+    package var gates: [HealthGateSettings]
     package var hooks: [HookSettings]
     /// The command that moves a database's primary role before an eviction. Nil if the database fails over by itself.
     package var switchOver: DatabaseSwitchoverSettings?
     package var timeouts: TimeoutSettings
     /// The availability objectives (SLOs) of the workloads.
-    package var objectives: [ObjectiveSettings]
+    package var objectives: [SLOSettings]
     /// The customer and the contract that reports name.
     package var report: ReportSettings
     /// The probes that check workloads from outside.
@@ -55,11 +55,11 @@ package struct Settings: Hashable, Sendable {
         nodes: [NodeSettings] = [],
         policy: PolicySettings = PolicySettings(),
         windows: [MaintenanceWindowSettings] = [],
-        gates: [GateSettings] = [],
+        gates: [HealthGateSettings] = [],
         hooks: [HookSettings] = [],
         switchOver: DatabaseSwitchoverSettings? = nil,
         timeouts: TimeoutSettings = TimeoutSettings(),
-        objectives: [ObjectiveSettings] = [],
+        objectives: [SLOSettings] = [],
         report: ReportSettings = ReportSettings(),
         probes: [ProbeSettings] = [],
         orders: RemoteAgentSettings = RemoteAgentSettings()
@@ -163,7 +163,7 @@ package struct SwarmSettings: Hashable, Sendable {
 /// How to reach the nodes.
 package struct SSHSettings: Hashable, Sendable {
     /// How a script becomes root.
-    package enum Become: String, CaseIterable, Hashable, Sendable {
+    package enum PrivilegeEscalation: String, CaseIterable, Hashable, Sendable {
         case sudo
         case none
     }
@@ -181,7 +181,7 @@ package struct SSHSettings: Hashable, Sendable {
     /// The jump hosts, first to last, each as `[USER@]HOST[:PORT]`.
     package var jump: [String] = []
     /// How a script becomes root. Ignored if the login user is root.
-    package var become = Become.sudo
+    package var become = PrivilegeEscalation.sudo
     /// A private file with the sudo password. Nil if sudo needs no password.
     package var sudoPasswordFile: String?
     package var connectTimeout: Duration = .seconds(10)

@@ -7,17 +7,17 @@ extension Settings {
     /// - Parameter file: The file name for error messages.
     package static func load(file: String, text: String) throws(YAMLValidationError) -> Settings {
         let report = YAMLDiagnosticCollector(file: file, emptyValue: .absent)
-        let root = LocatedYAML.root(of: text, report: report)
+        let root = YAMLValueWithLocation.root(of: text, report: report)
         return try report.finish(root.map(SettingsReader.settings) ?? .default)
     }
 }
 
 /// Parses the YAML document of the settings. Missing values keep their defaults.
 private enum SettingsReader {
-    static func settings(_ root: LocatedYAML) -> Settings {
+    static func settings(_ root: YAMLValueWithLocation) -> Settings {
         guard let document = root.mapping(keys: SettingsSection.document.keys) else { return .default }
         let objectiveEntries = document["objectives"]?.items(of: "entries with `workload` and `availability`") ?? []
-        let objectives = objectiveEntries.compactMap(ObjectiveSettingsReader.entry)
+        let objectives = objectiveEntries.compactMap(SLOSettingsReader.entry)
         // If an objective is invalid, pass no objective names. Otherwise each entry of `gates` that refers to the
         // invalid objective would cause a second error.
         let names = objectives.count == objectiveEntries.count ? objectives.map(\.name) : nil
@@ -81,7 +81,7 @@ private enum SettingsReader {
     }
 
     /// Rejects an empty host list. Otherwise Evenkeel would silently use the cluster of the kubeconfig.
-    private static func rejectEmpty(_ list: LocatedYAML?, of what: String, in section: SettingsSection) {
+    private static func rejectEmpty(_ list: YAMLValueWithLocation?, of what: String, in section: SettingsSection) {
         guard let list, list.isEmptyList else { return }
         list.reportProblem("the list of \(what) is empty", fix: "name at least one, or remove `\(section.rawValue)`")
     }
@@ -164,11 +164,11 @@ private enum SettingsReader {
 
     /// - Parameter objectives: the names of the availability objectives (SLOs) in the settings. Nil if they could not
     ///   be read.
-    private static func gates(_ document: YAMLMapping, objectives: [String]?) -> [GateSettings] {
+    private static func gates(_ document: YAMLMapping, objectives: [String]?) -> [HealthGateSettings] {
         let entries = document["gates"]?.items(of: "gates") ?? []
         var names: Set<String> = []
         return entries.compactMap { node in
-            guard let gate = GateSettingsReader.gate(node, objectives: objectives) else { return nil }
+            guard let gate = HealthGateSettingsReader.gate(node, objectives: objectives) else { return nil }
             guard names.insert(gate.name).inserted else {
                 return node.reportProblem(
                     "there is a gate `\(gate.name)` already",
@@ -228,7 +228,7 @@ private enum SettingsReader {
         if let knownHosts = keys["knownHosts"]?.filePath() { ssh.knownHosts = knownHosts }
         if let accepts = keys["acceptNewHostKeys"]?.boolean() { ssh.acceptNewHostKeys = accepts }
         if let jump = keys["jump"]?.servers() { ssh.jump = jump }
-        if let become = keys["become"]?.choice(SSHSettings.Become.self) { ssh.become = become }
+        if let become = keys["become"]?.choice(SSHSettings.PrivilegeEscalation.self) { ssh.become = become }
         ssh.sudoPasswordFile = keys["sudoPasswordFile"]?.filePath()
         if let timeout = keys["connectTimeout"]?.duration() { ssh.connectTimeout = timeout }
         if let config = keys["config"]?.filePath() { ssh.config = config }
@@ -253,7 +253,7 @@ private enum SettingsReader {
     }
 }
 
-extension LocatedYAML {
+extension YAMLValueWithLocation {
     func window() -> MaintenanceWindowSettings? {
         guard let text = singleLine("the window") else { return nil }
         guard let window = MaintenanceWindowSettings(text) else {

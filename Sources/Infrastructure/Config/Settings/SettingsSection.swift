@@ -63,7 +63,7 @@ package enum SettingsSection: String, CaseIterable, Sendable {
                 "workload", "name", "http", "status", "body", "tcp", "command", "prometheus", "server", "atLeast",
                 "every", "timeout", "via",
             ]
-        case .gate: GateSettingsReader.keys
+        case .gate: HealthGateSettingsReader.keys
         case .hook: ["on", "webhook", "command", "body", "timeout", "retries"]
         case .switchOver: ["command", "timeout"]
         case .timeouts: ["drain", "pod", "nodeReady", "recover"]

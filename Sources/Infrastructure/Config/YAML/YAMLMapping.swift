@@ -3,16 +3,16 @@ import Yams
 /// A YAML mapping whose keys are validated: each is text and occurs only once.
 struct YAMLMapping {
     struct Entry {
-        let key: LocatedYAML
+        let key: YAMLValueWithLocation
         let name: String
-        let value: LocatedYAML
+        let value: YAMLValueWithLocation
     }
 
-    let node: LocatedYAML
+    let node: YAMLValueWithLocation
     let entries: [Entry]
 
     /// The value of a key; nil where it is missing or empty.
-    subscript(key: String) -> LocatedYAML? {
+    subscript(key: String) -> YAMLValueWithLocation? {
         guard let value = entries.first(where: { $0.name == key })?.value, !value.isNull else { return nil }
         return value
     }
@@ -23,7 +23,7 @@ struct YAMLMapping {
     }
 
     /// The value of a required key. Reports a problem if the key is missing.
-    func required(_ key: String) -> LocatedYAML? {
+    func required(_ key: String) -> YAMLValueWithLocation? {
         if !has(key) || (node.report.emptyValue == .absent && self[key] == nil) {
             return node.reportProblem("`\(key)` is missing")
         }
@@ -31,7 +31,7 @@ struct YAMLMapping {
     }
 }
 
-extension LocatedYAML {
+extension YAMLValueWithLocation {
     /// The maximum number of unknown keys in a mapping; misspellings of known keys are not counted. With more unknown
     /// keys, the user has probably passed the wrong file.
     private static let maxUnknownKeys = 3
@@ -67,7 +67,7 @@ extension LocatedYAML {
         }
         var entries: [YAMLMapping.Entry] = []
         for (keyNode, valueNode) in mapping {
-            let key = LocatedYAML(node: keyNode, path: path, report: report)
+            let key = YAMLValueWithLocation(node: keyNode, path: path, report: report)
             guard let name = keyNode.scalar?.string else {
                 key.reportProblem("a key must be text, found \(key.valueDescription)")
                 continue
@@ -77,8 +77,8 @@ extension LocatedYAML {
                 continue
             }
             let child = path.isEmpty ? name : "\(path).\(name)"
-            let value = LocatedYAML(node: valueNode, path: child, report: report)
-            let located = LocatedYAML(node: keyNode, path: child, report: report)
+            let value = YAMLValueWithLocation(node: valueNode, path: child, report: report)
+            let located = YAMLValueWithLocation(node: keyNode, path: child, report: report)
             entries.append(YAMLMapping.Entry(key: located, name: name, value: value))
         }
         return YAMLMapping(node: self, entries: entries)

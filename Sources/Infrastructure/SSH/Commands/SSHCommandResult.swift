@@ -1,6 +1,5 @@
-
 /// How a command ended.
-package enum SSHExit: Sendable, Equatable {
+package enum SSHExitStatus: Sendable, Equatable {
     /// The exit status, 0 for success.
     case status(Int)
     /// The name of the signal that killed the command, without `SIG`.
@@ -35,7 +34,7 @@ package struct SSHCapturedOutput: Sendable, Equatable {
 
 /// The exit status and the output of a command. A non-zero status is a result, not an error.
 package struct SSHCommandResult: Sendable, Equatable {
-    package let exit: SSHExit
+    package let exit: SSHExitStatus
     package let standardOutput: SSHCapturedOutput
     package let standardError: SSHCapturedOutput
 

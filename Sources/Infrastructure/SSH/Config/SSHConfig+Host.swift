@@ -1,4 +1,3 @@
-
 /// The settings that the SSH configuration gives for one server.
 package struct ResolvedSSHHost: Sendable {
     /// How the connection reaches the server.

@@ -1,4 +1,3 @@
-
 /// The proxy command and the jump hosts through which a server is reached.
 package struct SSHProxyRoute: Sendable {
     /// The local `ProxyCommand` that reaches the first server. Nil if that server is reached directly.

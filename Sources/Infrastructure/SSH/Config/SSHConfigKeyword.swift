@@ -1,4 +1,3 @@
-
 /// The options of ssh_config(5) that Evenkeel applies.
 enum SSHConfigOption: String, Sendable {
     case hostName = "hostname"

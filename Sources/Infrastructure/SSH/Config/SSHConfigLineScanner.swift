@@ -1,4 +1,3 @@
-
 /// Splits a line of an SSH configuration file into words, in the same way as OpenSSH.
 struct SSHConfigLineScanner {
     /// The unread bytes. Nil after the last word was read.

@@ -1,4 +1,3 @@
-
 /// Resolves the SSH options for one server. The first matching value of each option wins. Key files and certificate
 /// files accumulate.
 struct SSHConfigResolver {

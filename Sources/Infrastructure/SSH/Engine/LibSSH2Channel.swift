@@ -62,7 +62,7 @@ struct LibSSH2Channel: SessionChannel {
 
     func waitUntilClosed() -> NonBlockingResult<Void> { session.step(libssh2_channel_wait_closed(raw)) }
 
-    var exit: SSHExit {
+    var exit: SSHExitStatus {
         var name: UnsafeMutablePointer<CChar>?
         var length = 0
         libssh2_channel_get_exit_signal(raw, &name, &length, nil, nil, nil, nil)

@@ -27,9 +27,9 @@ final class LibSSH2Session: SSHChannelProvider {
             LibSSH2.signsRSAWithSHA2
             ? libssh2_session_init_ex(nil, nil, nil, context)
             : libssh2_session_init_ex(
-                LibSSH2AuthWorkaroundAllocator.allocate,
-                LibSSH2AuthWorkaroundAllocator.free,
-                LibSSH2AuthWorkaroundAllocator.reallocate,
+                LibSSH2AllocatorHooks.allocate,
+                LibSSH2AllocatorHooks.free,
+                LibSSH2AllocatorHooks.reallocate,
                 context
             )
         guard let raw else {
@@ -100,10 +100,10 @@ final class LibSSH2Session: SSHChannelProvider {
     }
 
     /// After `.wouldBlock`, call this again with the same signer.
-    func authenticate(user: String, with signer: some LibSSH2AuthCallbackSigner) -> NonBlockingResult<Void> {
+    func authenticate(user: String, with signer: some LibSSH2Signer) -> NonBlockingResult<Void> {
         if !isLoggingIn {
             let banner = libssh2_session_banner_get(raw).map { String(cString: $0) } ?? ""
-            buffers.loginPatch = LibSSH2AuthAlgorithmWorkaround(showing: signer.offeredKey, to: banner)
+            buffers.loginPatch = LibSSH2AuthWorkaround(showing: signer.offeredKey, to: banner)
         }
         let step = step(signer.authenticate(user, raw, buffers.loginPatch))
         if case .wouldBlock = step { isLoggingIn = true } else { (isLoggingIn, buffers.loginPatch) = (false, nil) }

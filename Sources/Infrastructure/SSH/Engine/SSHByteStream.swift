@@ -16,7 +16,7 @@ protocol SSHStreamConsumer: AnyObject {
 
 /// A two-way byte stream in an SSH channel, to a command or to a forwarded TCP port. Use it only on the session's event
 /// loop.
-final class SSHByteStream: SSHChannelJob {
+final class SSHByteStream: SSHChannelOperation {
     enum Destination {
         /// The standard input and output of a command (RFC 4254, section 6.5).
         case command(String)

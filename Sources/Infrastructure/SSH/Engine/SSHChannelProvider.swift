@@ -31,7 +31,7 @@ protocol SessionChannel {
     /// Whether the server has ended its output and all of it was read.
     var isAtEnd: Bool { get }
     /// How the command ended; known once the channel is closed.
-    var exit: SSHExit { get }
+    var exit: SSHExitStatus { get }
 
     func execute(_ command: String) -> NonBlockingResult<Void>
 

@@ -10,8 +10,8 @@ final class SSHChannelScheduler {
     /// The maximum number of session channels that are open at once. Starts at sshd's default `MaxSessions`, and is
     /// lowered if the server refuses a channel below this limit.
     private var sessionLimit = 10
-    private var waiting: Deque<any SSHChannelJob> = []
-    private var open: [any SSHChannelJob] = []
+    private var waiting: Deque<any SSHChannelOperation> = []
+    private var open: [any SSHChannelOperation] = []
     /// A closed channel that is kept for reading. libssh2 processes the session's own messages only while it reads from
     /// a channel. Without this channel, an idle connection would not answer the server's keepalive requests.
     private var keptChannel: (any SessionChannel)?
@@ -36,7 +36,7 @@ final class SSHChannelScheduler {
     /// once, while a channel for TCP forwarding may take long.
     var isOpeningSession: Bool { isOpening && waiting.first?.isSession == true }
 
-    func add(_ job: any SSHChannelJob) { waiting.append(job) }
+    func add(_ job: any SSHChannelOperation) { waiting.append(job) }
 
     func fail(_ id: UInt64, _ error: any Error) {
         let job = waiting.first { $0.id == id } ?? open.first { $0.id == id }
@@ -84,14 +84,14 @@ final class SSHChannelScheduler {
         }
     }
 
-    private func isOverLimit(_ job: any SSHChannelJob) -> Bool {
+    private func isOverLimit(_ job: any SSHChannelOperation) -> Bool {
         job.isSession && open.count >= sessionLimit && open.count(where: \.isSession) >= sessionLimit
     }
 
     /// Handles the server's refusal to open a channel. Usually too many channels are open, so the job waits until
     /// another job ends. If no channel is open, the server may still be cleaning up the last one, so the job retries a
     /// few times.
-    private func handleRefusal(_ job: any SSHChannelJob, _ failure: LibSSH2Error, wakeUp: (TimeAmount) -> Void) {
+    private func handleRefusal(_ job: any SSHChannelOperation, _ failure: LibSSH2Error, wakeUp: (TimeAmount) -> Void) {
         let sessions = open.count(where: \.isSession)
         guard sessions == 0 else {
             sessionLimit = sessions
@@ -108,7 +108,7 @@ final class SSHChannelScheduler {
     /// Ends the pause that began when the server refused to open a channel.
     func resume() { isPaused = false }
 
-    private func pump(_ job: any SSHChannelJob) throws(LibSSH2Error) -> Bool {
+    private func pump(_ job: any SSHChannelOperation) throws(LibSSH2Error) -> Bool {
         do { return try job.pump() } catch {
             if error.endsSession { throw error }
             job.fail(SSHError.connectionLost(endpoint, reason: error.message))
@@ -116,7 +116,7 @@ final class SSHChannelScheduler {
         }
     }
 
-    private func dispose(_ job: any SSHChannelJob) -> Bool {
+    private func dispose(_ job: any SSHChannelOperation) -> Bool {
         if keptChannel == nil, let channel = job.takeClosedChannel() {
             keptChannel = channel
             return true

@@ -21,7 +21,7 @@ final class SSHSessionBuffers {
     var handshakeParser: SSHHandshakeParser?
 
     /// Corrects the algorithm names in the login packet that libssh2 is writing. Needed only for libssh2 before 1.11.
-    var loginPatch: LibSSH2AuthAlgorithmWorkaround?
+    var loginPatch: LibSSH2AuthWorkaround?
 
     /// True while the underlying connection cannot take more data, so that writing should pause.
     var isCongested = false

@@ -83,7 +83,7 @@ final class SSHSessionDriver: SSHTransportDelegate {
 
     /// Queues a job: a command or a stream. If the job takes longer than `limit`, it fails with the error `timeout` and
     /// its channel is closed.
-    func start(_ job: any SSHChannelJob, limit: Duration? = nil, timeout: SSHError? = nil) {
+    func start(_ job: any SSHChannelOperation, limit: Duration? = nil, timeout: SSHError? = nil) {
         if let endError { return job.fail(endError) }
         if let limit, let timeout {
             job.deadline = loop.assumeIsolated().scheduleTask(in: TimeAmount(limit)) {

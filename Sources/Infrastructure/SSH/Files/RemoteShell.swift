@@ -81,11 +81,11 @@ struct RemoteShellInput: Sendable {
     /// Writes the bytes. Returns when the stream accepts more data, or when the shell has ended. A failure is reported
     /// only to the task that reads the shell's output.
     func write(_ bytes: ByteBuffer) async {
-        let room = connection.loop.makePromise(of: Void.self)
-        connection.loop.execute { channel.value.write(bytes, room) }
+        let writable = connection.loop.makePromise(of: Void.self)
+        connection.loop.execute { channel.value.write(bytes, writable) }
         await withTaskCancellationHandler {
             // This future never fails.
-            await tryOrLog { try await room.futureResult.get() }
+            await tryOrLog { try await writable.futureResult.get() }
         } onCancel: {
             close(CancellationError())
         }
@@ -105,9 +105,9 @@ private final class ShellChannel: SSHStreamConsumer {
 
     init(_ endpoint: SSHEndpoint, _ output: OutputContinuation) { (self.endpoint, self.output) = (endpoint, output) }
 
-    func write(_ bytes: ByteBuffer, _ room: EventLoopPromise<Void>) {
+    func write(_ bytes: ByteBuffer, _ writable: EventLoopPromise<Void>) {
         stream?.write(bytes)
-        if stream?.isFull == true { self.writablePromise = room } else { room.succeed() }
+        if stream?.isFull == true { self.writablePromise = writable } else { writable.succeed() }
     }
 
     func streamOpened() {}

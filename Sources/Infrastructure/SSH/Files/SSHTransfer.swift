@@ -1,4 +1,3 @@
-
 /// The options of a file upload.
 package struct SSHTransferOptions: Sendable {
     /// The transfer fails if the server is silent, or the remote file does not grow, for this long.

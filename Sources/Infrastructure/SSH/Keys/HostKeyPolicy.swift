@@ -1,4 +1,3 @@
-
 /// Decides whether a server's host key is trusted.
 package enum HostKeyPolicy: Sendable {
     /// Trusts only keys that `known_hosts` lists.
@@ -17,7 +16,8 @@ package enum HostKeyPolicy: Sendable {
     /// Throws unless the key is trusted.
     func verify(_ key: SSHPublicKey, of endpoint: SSHEndpoint) throws(SSHError) {
         switch self {
-        case .strict(let known): try Self.verify(key, of: endpoint, known) { refusal throws(SSHError) in throw refusal }
+        case .strict(let known):
+            try Self.verify(key, of: endpoint, known) { unknownKeyError throws(SSHError) in throw unknownKeyError }
         case .acceptNew(let file): try file.verify(key, of: endpoint)
         }
     }
@@ -28,7 +28,7 @@ package enum HostKeyPolicy: Sendable {
         _ key: SSHPublicKey,
         of endpoint: SSHEndpoint,
         _ known: KnownHosts,
-        unknown: (_ refusal: SSHError) throws(SSHError) -> Void
+        unknown: (_ unknownKeyError: SSHError) throws(SSHError) -> Void
     ) throws(SSHError) {
         switch known.verify(on: key, host: endpoint.listedHost, port: endpoint.listedPort) {
         case .trusted: return
@@ -39,15 +39,15 @@ package enum HostKeyPolicy: Sendable {
         case .certificateAuthorityOnly(let pin):
             throw .hostCertificateUnsupported(endpoint, pin)
         case .unknown(let listedTypes):
-            let refusal = SSHError.hostKeyUnknown(
+            let unknownKeyError = SSHError.hostKeyUnknown(
                 endpoint,
                 type: key.type,
                 fingerprint: key.fingerprint,
                 listedTypes: listedTypes,
                 source: known.source
             )
-            guard listedTypes.isEmpty else { throw refusal }
-            try unknown(refusal)
+            guard listedTypes.isEmpty else { throw unknownKeyError }
+            try unknown(unknownKeyError)
         }
     }
 }

@@ -61,7 +61,7 @@ struct SSHSigningKey: Sendable {
 }
 
 /// Signs a login with a private key in memory. Never blocks.
-final class PrivateKeySigner: LibSSH2AuthCallbackSigner {
+final class PrivateKeySigner: LibSSH2Signer {
     let offeredKey: SSHPublicKey
     private let secret: SSHSigningKey
 

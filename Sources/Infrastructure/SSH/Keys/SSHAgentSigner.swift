@@ -5,7 +5,7 @@ import NIOCore
 ///
 /// The callback of libssh2 must return at once, but may return "would block". So the first call sends the request, and
 /// the login continues when the signature arrives.
-final class SSHAgentSigner: LibSSH2AuthCallbackSigner {
+final class SSHAgentSigner: LibSSH2Signer {
     private enum State {
         case idle
         case requested

@@ -76,7 +76,7 @@ final class SSHAuthenticator {
 
 extension SSHAuthenticator.CandidateKey {
     /// The object that signs the login with this key. Nil for a key file that only libssh2 can read.
-    var signer: (any LibSSH2AuthCallbackSigner)? {
+    var signer: (any LibSSH2Signer)? {
         switch self {
         case .file: nil
         case .key(_, let signer): signer
@@ -97,7 +97,7 @@ extension SSHAuthenticator.CandidateKey {
 }
 
 extension SSHAuthenticator.CandidateKey {
-    private static func kind(of signer: some LibSSH2AuthCallbackSigner) -> String {
+    private static func kind(of signer: some LibSSH2Signer) -> String {
         signer.offeredKey.type.hasSuffix(SSHUserCertificate.suffix) ? "certificate" : "publickey"
     }
 }

@@ -1,4 +1,3 @@
-
 /// A credential for an SSH login. A connection tries agents first, then keys, each in the given order.
 package enum SSHCredential: Sendable, Hashable {
     /// The keys of the agent at this socket. A missing agent is skipped.

@@ -32,7 +32,7 @@ struct ControlMasterChannel: SessionChannel {
         fileprivate var isAbandoned = false
         fileprivate var hasEnded = false
         fileprivate var isClosed = false
-        fileprivate var exit: SSHExit?
+        fileprivate var exit: SSHExitStatus?
 
         init(id: UInt32) { self.id = id }
     }
@@ -45,7 +45,7 @@ struct ControlMasterChannel: SessionChannel {
     }
 
     /// How the command ended. As in ssh(1), the status is 255 if the server closed the channel without an exit status.
-    var exit: SSHExit { state.exit ?? .status(255) }
+    var exit: SSHExitStatus { state.exit ?? .status(255) }
 
     // MARK: Requests
 

@@ -65,10 +65,10 @@ final class ControlMasterSession: SSHChannelProvider {
             }
             return .wouldBlock
         }
-        if let refusal = opening.openFailureReason {
+        if let failureReason = opening.openFailureReason {
             self.opening = nil
             forget(opening)
-            return .failed(LibSSH2Error(code: LIBSSH2_ERROR_CHANNEL_FAILURE, message: refusal))
+            return .failed(LibSSH2Error(code: LIBSSH2_ERROR_CHANNEL_FAILURE, message: failureReason))
         }
         guard opening.isOpen else { return .wouldBlock }
         self.opening = nil

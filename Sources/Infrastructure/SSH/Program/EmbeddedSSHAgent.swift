@@ -6,7 +6,7 @@ import NIOPosix
 final class EmbeddedSSHAgent {
     private var candidates: [SSHAuthenticator.CandidateKey] = []
     private let notes: [String]
-    private var connections: [ObjectIdentifier: AgentRequestHandler] = [:]
+    private var connections: [ObjectIdentifier: SSHAgentRequestHandler] = [:]
 
     private enum Message {
         static let failure: UInt8 = 5
@@ -31,7 +31,7 @@ final class EmbeddedSSHAgent {
         }
     }
 
-    private var signers: [(signer: any LibSSH2AuthCallbackSigner, comment: String)] {
+    private var signers: [(signer: any LibSSH2Signer, comment: String)] {
         candidates.compactMap { candidate in candidate.signer.map { ($0, candidate.text) } }
     }
 
@@ -47,7 +47,7 @@ final class EmbeddedSSHAgent {
         try await ServerBootstrap(group: loop)
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
-                    let requests = AgentRequestHandler(agent.value)
+                    let requests = SSHAgentRequestHandler(agent.value)
                     agent.value.connections[ObjectIdentifier(requests)] = requests
                     try channel.pipeline.syncOperations.addHandler(requests)
                 }
@@ -55,7 +55,7 @@ final class EmbeddedSSHAgent {
             .bind(unixDomainSocketPath: path).get()
     }
 
-    fileprivate func forget(_ connection: AgentRequestHandler) { connections[ObjectIdentifier(connection)] = nil }
+    fileprivate func forget(_ connection: SSHAgentRequestHandler) { connections[ObjectIdentifier(connection)] = nil }
 
     /// - Returns: nil while a signature is being made.
     fileprivate func answer(_ request: ByteBuffer) -> ByteBuffer? {
@@ -109,7 +109,7 @@ extension LibSSH2Error {
 }
 
 /// Answers the requests on one connection to the agent, in order.
-private final class AgentRequestHandler: ChannelInboundHandler {
+private final class SSHAgentRequestHandler: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
 

@@ -48,7 +48,7 @@ package struct NodeDrain: Sendable {
         )
         return RunExecutor(
             RunSetup(run: record, spec: spec, jobs: [:]),
-            control: ManualDrainClusterClient(
+            control: ManualDrainClient(
                 base: control,
                 node: node,
                 user: record.startedBy,
@@ -102,8 +102,12 @@ extension Plan {
 
 /// A shell that does nothing. A manual drain runs no commands on the node.
 private struct NoOpNodeShell: NodeShell {
-    func checkNeeded(script: String, on node: NodeSSHTarget, variables: [String: String]) async throws -> StepReport {
-        StepReport(name: "needed", outcome: .done)
+    func checkNeeded(
+        script: String,
+        on node: NodeSSHTarget,
+        variables: [String: String]
+    ) async throws -> PlaybookStepResult {
+        PlaybookStepResult(name: "needed", outcome: .done)
     }
 
     func checkConnection(_ node: NodeSSHTarget) async throws {}
@@ -114,8 +118,8 @@ private struct NoOpNodeShell: NodeShell {
         variables: [String: String],
         rebootTimeout: Duration,
         rebootedFrom: String?,
-        pass: StepGuard
-    ) async throws -> StepReport {
+        stepGuard: StepGuard
+    ) async throws -> PlaybookStepResult {
         throw UserError("\(node.node): a drain has no steps")
     }
 }

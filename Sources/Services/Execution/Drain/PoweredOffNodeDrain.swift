@@ -41,7 +41,7 @@ package struct PoweredOffNodeDrain: Sendable {
             createdAt: time.now,
             waves: [Wave(number: 1, rounds: 1, nodes: [node.name], moves: [])],
             findings: [],
-            bounds: PlanCostLowerBounds(waves: 1, rounds: 1, evictions: 0)
+            bounds: MinimumPlanCost(waves: 1, rounds: 1, evictions: 0)
         )
         record = try RunRecord(drainOf: node.name, plan, cluster: cluster, by: person, process: process, at: time.now)
     }
@@ -57,10 +57,10 @@ package struct PoweredOffNodeDrain: Sendable {
     ) async throws -> PoweredOffNodeDrainResult {
         try await journal.begin(record)
         // Record the evidence that the machine is off in the journal, before any action that relies on this evidence.
-        try await write(.declaredOff(node: node.name, proof: proof))
+        try await write(.declaredPoweredOff(node: node.name, evidence: proof))
         do {
             if let member = try await control.removeMember(of: node.name) {
-                try await write(.memberRemoved(node: node.name, member: member))
+                try await write(.etcdMemberRemoved(node: node.name, member: member))
                 note(member)
             }
             let pods = try await empty(while: shouldContinue)

@@ -114,7 +114,7 @@ extension RunExecutor {
             } catch ClusterAPIError.unreachable(let reason) {
                 let since = unreachableSince ?? time.now
                 unreachableSince = since
-                if time.now.since(since) > APIServerWait.timeout {
+                if time.now.since(since) > APIServerWaiter.timeout {
                     enqueue(.failed(ClusterAPIError.unreachable(reason)))
                 }
             } catch let error as ClusterAPIError {

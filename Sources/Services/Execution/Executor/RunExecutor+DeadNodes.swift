@@ -12,7 +12,7 @@ extension RunExecutor {
         }
         do {
             if let member = try await deadNodes.removeMember(of: node) {
-                try await recordEvent(.memberRemoved(node: node, member: member))
+                try await recordEvent(.etcdMemberRemoved(node: node, member: member))
             }
             let evacuation = DeadNodeEvacuation(of: node, owner: setup.run.id, control: deadNodes, time: time)
             guard let pods = try await evacuation.run(while: { stateMachine.isEvacuating(node) }) else { return [] }

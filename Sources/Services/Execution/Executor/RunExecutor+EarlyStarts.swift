@@ -6,10 +6,10 @@ import Rollout
 extension RunExecutor {
     /// Starts those candidate nodes of later waves that are safe to drain now, as validated against the live cluster.
     /// Returns no event if no node may start.
-    func proveEarlyStarts(_ candidates: [String]) async throws -> [RunEvent] {
+    func validateEarlyStarts(_ candidates: [String]) async throws -> [RunEvent] {
         guard let cluster = stateMachine.cluster else { return [] }
         return try await safeEarlyStarts(among: candidates, in: cluster).map {
-            .joined(node: $0.node, healthy: health(around: $0, in: cluster))
+            .startedEarly(node: $0.node, healthy: health(around: $0, in: cluster))
         }
     }
 
@@ -35,7 +35,7 @@ extension RunExecutor {
             stateMachine.nodes.filter { phases.contains($0.value.phase) }.map(\.key).sorted()
         }
         let out = stateMachine.nodes.filter { $0.value.isCordoned || $0.value.phase == .admitted }.map(\.key).sorted()
-        let request = EarlyNodeStartValidationInput(
+        let request = EarlyStartInput(
             candidates: candidates.filter { stateMachine.nodes[$0]?.phase == .pending },
             cordoned: out,
             draining: nodes([.admitted, .draining]),

@@ -10,18 +10,19 @@ import Support
 extension RunExecutor {
     func perform(_ effect: RunEffect) async throws -> [RunEvent] {
         switch effect {
-        case .prove(let wave): try await prove(wave)
-        case .proveEarlyStart(let nodes, _): try await proveEarlyStarts(nodes)
+        case .validateWave(let wave): try await validateWave(wave)
+        case .validateEarlyStart(let nodes, _): try await validateEarlyStarts(nodes)
         case .checkGate(let gate, let position): try await awaitGate(gate, position)
         case .prepare(let node): try await prepare(node)
         case .cordon(let node): try await cordon(node)
         case .evict(let node, let pod, let uid): try await evict(pod, uid, from: node)
         case .delete(let node, let pod, let uid, let waiver): try await delete(pod, uid, from: node, by: waiver)
-        case .perform(let node, let step, let bootID): try await performStep(step, on: node, rebootedFrom: bootID)
-        case .undo(let node, let step): try await undo(step, on: node)
-        case .probe(let node): try await probe(node)
+        case .runStep(let node, let step, let bootID): try await performStep(step, on: node, rebootedFrom: bootID)
+        case .undoStep(let node, let step): try await undo(step, on: node)
+        case .runProbePod(let node): try await probe(node)
         case .uncordon(let node): try await uncordon(node)
-        case .inherit(let node, let replacementNode): try await copyNodeMetadata(from: node, to: replacementNode)
+        case .copyNodeMetadata(let node, let replacementNode):
+            try await copyNodeMetadata(from: node, to: replacementNode)
         case .evacuate(let node): try await evacuate(node)
         case .deleteNode(let node): try await delete(node)
         case .steer(let nodes, let mark, let unmark): try await steer(nodes, mark: mark, unmark: unmark)
@@ -33,7 +34,7 @@ extension RunExecutor {
 
     /// Validates against the live cluster that the wave is safe to start. Returns no event if the wave is not safe at
     /// the moment.
-    private func prove(_ number: Int) async throws -> [RunEvent] {
+    private func validateWave(_ number: Int) async throws -> [RunEvent] {
         proofFailure = nil
         guard let cluster = stateMachine.cluster, let wave = stateMachine.waveToProve, wave.number == number else {
             return []
@@ -41,7 +42,7 @@ extension RunExecutor {
         if wave.nodes.isEmpty { return [admission(of: number, in: cluster, [])] }
         let settled = Set(stateMachine.nodes.filter { $0.value.phase == .recovered }.map(\.key))
         let remaining = wave.nodes + stateMachine.spec.waves[(stateMachine.waveIndex + 1)...].flatMap(\.nodes)
-        let question = CachedWaveValidationFailure.ValidationInput(
+        let question = CachedValidationFailure.ValidationInput(
             wave: wave,
             remaining: remaining,
             settled: settled,
@@ -66,7 +67,7 @@ extension RunExecutor {
             }
             return [.replanned(reason: "\(reason): \(difference)", waves: waves)]
         case .blocked(let reason, let fix):
-            failedProof = CachedWaveValidationFailure(input: question, reason: reason, fix: fix, at: time.now)
+            failedProof = CachedValidationFailure(input: question, reason: reason, fix: fix, at: time.now)
             return try await startOtherNodes(insteadOf: wave, reason) ?? reportUnproven(number, reason, fix: fix)
         }
     }
@@ -141,7 +142,7 @@ extension RunExecutor {
             switch try await control.cordon(node: node, owner: setup.run.id) {
             case .cordoned where wasOut:
                 report(.notice("\(node) was uncordoned during its drain: it is cordoned again"))
-                return [.foundOpen(node: node), .cordoned(node: node)]
+                return [.foundUncordoned(node: node), .cordoned(node: node)]
             case .cordoned, .alreadyOurs:
                 // Ask autoscalers not to remove the node. Ignore errors: the user may lack the permission to write
                 // annotations.
@@ -149,9 +150,9 @@ extension RunExecutor {
                 if let wait = stateMachine.jobWaitMessage(on: node) { report(.notice(wait)) }
                 return [.cordoned(node: node)]
             case .gone: return [.skipped(node: node, because: .gone)]
-            case .foreign(let owner) where stateMachine.acceptsCordon(of: node, by: owner):
+            case .cordonedByOther(let owner) where stateMachine.acceptsCordon(of: node, by: owner):
                 return [.cordoned(node: node)]
-            case .foreign(let owner): return [.skipped(node: node, because: .cordoned(by: owner))]
+            case .cordonedByOther(let owner): return [.skipped(node: node, because: .cordoned(by: owner))]
             }
         } catch ClusterAPIError.denied(let reason) {
             return [.skipped(node: node, because: .cordonDenied(reason))]
@@ -161,7 +162,7 @@ extension RunExecutor {
     /// Checks before the drain that the SSH login works, and that the address leads to the machine of this node.
     ///
     /// - Returns: the reason to skip the node. Nil if the checks pass, or if the node's maintenance needs no SSH.
-    private func machineSkipReason(for node: String) async throws -> SkipReason? {
+    private func machineSkipReason(for node: String) async throws -> NodeSkipReason? {
         guard let job = setup.jobs[node], !job.steps.isEmpty else { return nil }
         do {
             _ = try await requireMachine(of: node, at: job.target)
@@ -169,7 +170,7 @@ extension RunExecutor {
         } catch is CancellationError {
             throw CancellationError()
         } catch {
-            return SkipReason.unreachable("\(error)")
+            return NodeSkipReason.unreachable("\(error)")
         }
     }
 
@@ -180,18 +181,19 @@ extension RunExecutor {
             case .uncordoned:
                 if let job = setup.jobs[node] { await shell.disconnect(job.target) }
                 return [.uncordoned(node: node)]
-            case .nothingToDo: return [.foundOpen(node: node), .uncordoned(node: node)]
-            case .foreign(let owner) where stateMachine.acceptsCordon(of: node, by: owner):
-                return [.left(node: node, reason: "as before, by \(owner ?? "somebody else")")]
-            case .foreign(let owner)
+            case .nothingToDo: return [.foundUncordoned(node: node), .uncordoned(node: node)]
+            case .cordonedByOther(let owner) where stateMachine.acceptsCordon(of: node, by: owner):
+                return [.leftCordoned(node: node, reason: "as before, by \(owner ?? "somebody else")")]
+            case .cordonedByOther(let owner)
             where !stateMachine.isAborting && stateMachine.nodes[node]?.isSafeToUncordon == true:
                 return [.skipped(node: node, because: .cordoned(by: owner))]
-            case .foreign(let owner): reason = "is cordoned by \(owner ?? "somebody else") now and is left as it is"
+            case .cordonedByOther(let owner):
+                reason = "is cordoned by \(owner ?? "somebody else") now and is left as it is"
             }
         } catch ClusterAPIError.denied(let message) {
             reason = "may not be uncordoned: \(message)"
         }
-        if stateMachine.isAborting { return [.left(node: node, reason: reason)] }
+        if stateMachine.isAborting { return [.leftCordoned(node: node, reason: reason)] }
         return [.nodeFailed(node: node, phase: .returning, reason: reason)]
     }
 
@@ -227,9 +229,9 @@ extension RunExecutor {
         switch answer {
         case .admitted, .namespaceTerminating: return [admitted]
         case .gone: return [.podGone(node: node, pod: pod, uid: uid)]
-        case .budgetSpent(let message), .denied(let message):
+        case .blockedByBudget(let message), .denied(let message):
             return refused(message, after: retryDelay(for: uid, on: node))
-        case .budgetNotCounted(let pause): return refused("its budget has not been counted", after: pause)
+        case .budgetNotProcessed(let pause): return refused("its budget has not been counted", after: pause)
         case .overloaded(let pause): return refused("the API server is overloaded", after: pause)
         case .impossible(let message) where stateMachine.isRelocating(uid): return refused(message, after: .zero)
         case .impossible(let message):
@@ -268,11 +270,11 @@ extension RunExecutor {
                     variables: variables,
                     rebootTimeout: job.rebootTimeout,
                     rebootedFrom: rebootedFrom,
-                    pass: stepGuard
+                    stepGuard: stepGuard
                 )
             }
             guard report.outcome != .failed else {
-                let skip = stateMachine.nodes[node]?.skippedBy.map(SkipReason.requested)
+                let skip = stateMachine.nodes[node]?.skippedBy.map(NodeSkipReason.requested)
                 let reason =
                     skip.map { "\($0.text): step \u{201C}\(report.name)\u{201D} was ended" } ?? report.failureMessage
                 return [
@@ -282,8 +284,8 @@ extension RunExecutor {
             }
             report.recordIdentity(await tryOrLog { try await shell.identity(of: job.target) }, after: before)
             return [.stepFinished(node: node, step: step, report: report)]
-        } catch let refusal as StepRefusedError {
-            return refusal.events
+        } catch let refusedError as StepRefusedError {
+            return refusedError.events
         } catch is StepSkippedError {
             return []
         } catch is StepSupersededError {
@@ -305,7 +307,11 @@ extension RunExecutor {
         else { return nil }
         report(.notice("\(node) is now a different machine: its maintenance starts again"))
         return Set(progress.changedSteps + [0]).sorted(by: >).map { step in
-            .undone(node: node, step: step, report: StepReport(name: "gone with its machine", outcome: .alreadyDone))
+            .undone(
+                node: node,
+                step: step,
+                report: PlaybookStepResult(name: "gone with its machine", outcome: .alreadyDone)
+            )
         }
     }
 
@@ -314,10 +320,10 @@ extension RunExecutor {
     /// holds the Lease, it takes a new token.
     private func handleLargerToken(on node: String) async throws -> [RunEvent] {
         leaseConfirmedAt = Instant(milliseconds: 0)
-        do { try await makeStepGuard(for: "", step: 0, on: node, isInService: true).admit() } catch let refusal
+        do { try await makeStepGuard(for: "", step: 0, on: node, isInService: true).admit() } catch let refusedError
             as StepRefusedError
         {
-            return refusal.events
+            return refusedError.events
         }
         let last = token ?? 0
         let next = max(last + 1, time.now.milliseconds)
@@ -333,8 +339,8 @@ extension RunExecutor {
     /// Runs the step's undo script. If the step has no undo script, there is nothing to undo.
     private func undo(_ step: Int, on node: String) async throws -> [RunEvent] {
         func notUndone(_ name: String, _ reason: String) -> [RunEvent] {
-            let report = StepReport(name: name, outcome: .failed, failure: reason)
-            return [.undone(node: node, step: step, report: report), .left(node: node, reason: reason)]
+            let report = PlaybookStepResult(name: name, outcome: .failed, failure: reason)
+            return [.undone(node: node, step: step, report: report), .leftCordoned(node: node, reason: reason)]
         }
         guard let job = setup.jobs[node], step < job.steps.count else {
             return notUndone("undo", "its steps are not known any more")
@@ -342,7 +348,7 @@ extension RunExecutor {
         let done = job.steps[step]
         let name = "undo of \(done.name)"
         guard let script = done.undo else {
-            return [.undone(node: node, step: step, report: StepReport(name: name, outcome: .alreadyDone))]
+            return [.undone(node: node, step: step, report: PlaybookStepResult(name: name, outcome: .alreadyDone))]
         }
         let stepGuard = makeStepGuard(for: "\(step)/undo", step: step, on: node)
         do {
@@ -361,16 +367,18 @@ extension RunExecutor {
                     variables: variables,
                     rebootTimeout: job.rebootTimeout,
                     rebootedFrom: nil,
-                    pass: stepGuard
+                    stepGuard: stepGuard
                 )
             }
             let undone = RunEvent.undone(node: node, step: step, report: report)
             guard report.outcome == .failed else { return [undone] }
-            return [undone, .left(node: node, reason: "\u{201C}\(name)\u{201D}: \(report.failure ?? "failed")")]
+            return [
+                undone, .leftCordoned(node: node, reason: "\u{201C}\(name)\u{201D}: \(report.failure ?? "failed")"),
+            ]
         } catch is StepSkippedError {
             return notUndone(name, "it was ended before it had begun, or its machine does not answer")
-        } catch let refusal as StepRefusedError {
-            return refusal.events
+        } catch let refusedError as StepRefusedError {
+            return refusedError.events
         } catch let error where error is CancellationError || error is ExecutionError || error is ClusterAPIError {
             throw error
         } catch {
@@ -379,7 +387,7 @@ extension RunExecutor {
     }
 }
 
-extension StepReport {
+extension PlaybookStepResult {
     /// Records the node's machine ID and boot ID after a step.
     ///
     /// - Parameter before: the IDs from when the step began. A different boot ID means that the machine has rebooted.

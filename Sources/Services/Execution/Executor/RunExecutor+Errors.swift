@@ -30,9 +30,9 @@ extension RunExecutor {
     private func consequences(of error: ClusterAPIError, for effect: RunEffect) -> [RunEvent] {
         if stateMachine.stopReason == nil { return [.drifted(reason: "\(error)")] }
         // The run is already stopping, so record the failure, and do not retry the action.
-        if case .steer(let nodes, _, _) = effect { return [.steered(nodes: nodes, trouble: "\(error)")] }
+        if case .steer(let nodes, _, _) = effect { return [.steered(nodes: nodes, failure: "\(error)")] }
         guard let node = effect.node else { return [] }
-        if stateMachine.isAborting { return [.left(node: node, reason: "\(error)")] }
+        if stateMachine.isAborting { return [.leftCordoned(node: node, reason: "\(error)")] }
         return [.nodeFailed(node: node, phase: .returning, reason: "\(error)")]
     }
 

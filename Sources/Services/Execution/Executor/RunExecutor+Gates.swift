@@ -8,9 +8,9 @@ import Support
 extension RunExecutor {
     private static let pause: Duration = .seconds(5)
 
-    func awaitGate(_ name: String, _ position: GatePointInRun) async throws -> [RunEvent] {
+    func awaitGate(_ name: String, _ position: HealthGateTrigger) async throws -> [RunEvent] {
         guard let gate = setup.gates.first(where: { $0.name == name }), let gates else {
-            return [.gateClosed(gate: name, place: position, reason: "nobody knows this gate any more")]
+            return [.gateFailed(gate: name, point: position, reason: "nobody knows this gate any more")]
         }
         let deadline = time.now + gate.timeout
         var openSince: Instant?
@@ -23,14 +23,14 @@ extension RunExecutor {
             let now = time.now
             openSince = obstacle == nil ? openSince ?? now : nil
             if let openSince, now.since(openSince) >= gate.stableFor {
-                return [.gateOpened(gate: name, place: position)]
+                return [.gatePassed(gate: name, point: position)]
             }
             if now >= deadline {
                 let reason = obstacle ?? "was not open for \(DurationFormatter.text(gate.stableFor)) without a break"
                 return [
-                    .gateClosed(
+                    .gateFailed(
                         gate: name,
-                        place: position,
+                        point: position,
                         reason: "\(reason), after \(DurationFormatter.text(gate.timeout))"
                     )
                 ]
@@ -40,12 +40,12 @@ extension RunExecutor {
         }
     }
 
-    private func variables(at position: GatePointInRun) -> [String: String] {
+    private func variables(at position: HealthGateTrigger) -> [String: String] {
         var variables = ["RUN_ID": setup.run.id]
         switch position {
         case .wave(let number): variables["WAVE"] = "\(number)"
         case .node(let node): variables["NODE"] = node
-        case .campaign, .end: break
+        case .start, .end: break
         }
         return variables
     }

@@ -8,7 +8,7 @@ extension RunExecutor {
     func prepare(_ node: String) async throws -> [RunEvent] {
         guard let job = setup.jobs[node] else { return [.skipped(node: node, because: .gone)] }
         reportPreparationStart()
-        var reports: [StepReport] = []
+        var reports: [PlaybookStepResult] = []
         do {
             _ = try await requireMachine(of: node, at: job.target)
             for version in versions(of: node) {
@@ -23,8 +23,8 @@ extension RunExecutor {
                     reports.append(try await perform(job.preparations[index], of: job, variables, as: work))
                 }
             }
-        } catch let refusal as StepRefusedError {
-            return refusal.events
+        } catch let refusedError as StepRefusedError {
+            return refusedError.events
         } catch let error where error is CancellationError || error is ExecutionError {
             throw error
         } catch {
@@ -52,17 +52,17 @@ extension RunExecutor {
 
     private func perform(
         _ step: PlaybookStep,
-        of job: NodePlaybookJob,
+        of job: NodePlaybookTask,
         _ variables: [String: String],
         as work: String
-    ) async throws -> StepReport {
+    ) async throws -> PlaybookStepResult {
         try await shell.perform(
             step,
             on: job.target,
             variables: variables,
             rebootTimeout: job.rebootTimeout,
             rebootedFrom: nil,
-            pass: makeStepGuard(for: work, step: 0, on: job.target.node, isInService: true)
+            stepGuard: makeStepGuard(for: work, step: 0, on: job.target.node, isInService: true)
         )
     }
 }

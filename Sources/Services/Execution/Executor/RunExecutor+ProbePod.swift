@@ -40,7 +40,7 @@ extension RunExecutor {
             case .waiting(let reason):
                 let isVerifying = stateMachine.nodes[node]?.phase == .verifying && !stateMachine.isAborting
                 if !isVerifying, waited >= min(Self.undoTimeout, stateMachine.spec.timeouts.nodeReady) {
-                    return [.left(node: node, reason: "no pod starts there: \(reason)")]
+                    return [.leftCordoned(node: node, reason: "no pod starts there: \(reason)")]
                 }
                 enqueue(.probeWaits(node: node, reason: reason))
             }

@@ -7,7 +7,7 @@ extension RunExecutor {
         guard let nodeReplacement else { return [Self.unsupportedFailure(node, .admitted)] }
         do {
             let gained = try await nodeReplacement.copyNodeMetadata(from: node, to: replacementNode)
-            return [.inherited(node: node, heir: replacementNode, gained: gained)]
+            return [.metadataCopied(node: node, replacementNode: replacementNode, added: gained)]
         } catch ClusterAPIError.unexpected(let reason) {
             return [.nodeFailed(node: node, phase: .admitted, reason: reason)]
         }

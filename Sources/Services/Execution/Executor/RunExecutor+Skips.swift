@@ -12,7 +12,7 @@ extension RunExecutor {
     ///
     /// - Parameter who: the user, as `USER@HOST`.
     package nonisolated func skip(_ node: String, by who: String) {
-        enqueue(.outcome([.skipWanted(node: node, by: who)], of: nil))
+        enqueue(.outcome([.skipRequested(node: node, by: who)], of: nil))
     }
 
     /// True if the node's current or next step should still run, because the node is not being skipped.
@@ -31,13 +31,13 @@ extension RunExecutor {
         _ step: PlaybookStep,
         on node: String,
         at target: NodeSSHTarget,
-        _ body: @escaping @Sendable () async throws -> StepReport
-    ) async throws -> StepReport {
+        _ body: @escaping @Sendable () async throws -> PlaybookStepResult
+    ) async throws -> PlaybookStepResult {
         let known = skipRequests[node, default: 0]
         steps.begin(step.name, on: node, at: time.now)
         var isDone = false
         defer { steps.end(on: node, isDone: isDone, at: time.now) }
-        return try await withThrowingTaskGroup(of: StepReport?.self) { group in
+        return try await withThrowingTaskGroup(of: PlaybookStepResult?.self) { group in
             group.addTask { try await body() }
             group.addTask {
                 try await self.endScripts(on: node, step, at: target, after: known)

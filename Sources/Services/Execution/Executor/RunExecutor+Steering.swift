@@ -22,7 +22,7 @@ extension RunExecutor {
             try await control.removeSteeringTaint(node: node)
             return nil
         }
-        return [.steered(nodes: nodes, trouble: failures.first)]
+        return [.steered(nodes: nodes, failure: failures.first)]
     }
 
     /// - Returns: the error messages, in the order of the nodes.

@@ -110,12 +110,12 @@ extension RunExecutor {
     private func restoreCordon(_ node: String) async throws -> [RunEvent]? {
         switch try await control.cordon(node: node, owner: setup.run.id) {
         case .alreadyOurs, .gone: return nil
-        case .foreign(let owner):
+        case .cordonedByOther(let owner):
             let reason = "was given back meanwhile, and is cordoned by \(owner ?? "somebody else") now"
             return [.nodeFailed(node: node, phase: .inMaintenance, reason: reason)]
         case .cordoned:
             report(.notice("\(node) was uncordoned before its maintenance had ended: it is drained again first"))
-            return [.foundOpen(node: node), .cordoned(node: node)]
+            return [.foundUncordoned(node: node), .cordoned(node: node)]
         }
     }
 

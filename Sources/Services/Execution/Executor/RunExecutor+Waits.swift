@@ -14,7 +14,7 @@ extension RunExecutor {
         report(.waiting(wait, at: now))
         if case .node = wait { return }
         if case .run = wait { return }
-        if stateMachine.pauseReason != wait.text { enqueue(.outcome([.held(reason: wait.text)], of: nil)) }
+        if stateMachine.pauseReason != wait.text { enqueue(.outcome([.nodeStartsPaused(reason: wait.text)], of: nil)) }
     }
 
     /// Periodically reports again what the run is still waiting for, and checks every few seconds what each node is
@@ -22,7 +22,7 @@ extension RunExecutor {
     func watchWaits() async throws {
         while true {
             try await time.sleep(
-                until: time.now + (setup.isWatched ? Self.minReportedWait : WaitReportThrottle.interval)
+                until: time.now + (setup.isWatched ? Self.minReportedWait : WaitMessageThrottle.interval)
             )
             for wait in waitThrottle.current.values.sorted(by: { $0.key < $1.key }) { reportWait(wait) }
             if setup.isWatched { refreshWaits() }
@@ -32,7 +32,7 @@ extension RunExecutor {
     private func refreshWaits() {
         let now = time.now
         let before = waits
-        waits = CurrentWaits()
+        waits = CurrentWaitReasons()
         waits.run = stateMachine.wait().map { wait in
             // Keep the earlier of the two times at which the waiting began. If a change in the cluster made the run
             // wait, the state machine does not know the true start time.
@@ -57,7 +57,7 @@ extension RunExecutor {
 
     /// Stops reporting the reasons for waiting that this event has resolved.
     func endWait(after event: RunEvent) {
-        if case .gateOpened(let gate, _) = event { waitThrottle.gateOpened(gate) }
+        if case .gatePassed(let gate, _) = event { waitThrottle.gateOpened(gate) }
         guard let node = event.node, setup.isWatched, !event.isReadinessChange else { return }
         waits.nodes[node] = event.isEvictionEvent ? stateMachine.wait(of: node) : nil
         if event.isEvictionEvent { return }
@@ -67,7 +67,7 @@ extension RunExecutor {
 }
 
 /// What the run and each of its nodes were waiting for at the last check.
-struct CurrentWaits {
+struct CurrentWaitReasons {
     var run: WaitDescription?
     var nodes: [String: WaitDescription] = [:]
 }

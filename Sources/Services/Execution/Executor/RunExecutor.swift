@@ -16,7 +16,7 @@ package actor RunExecutor {
     var time: any WallClock
     let validator: any WaveValidator
     let store: (any RunStateStore)?
-    let gates: (any GateChecker)?
+    let gates: (any HealthGateChecker)?
     let nodeReplacement: (any NodeReplacementAPI)?
     let deadNodes: (any DeadNodeCleanupOperations)?
     let quorum: (any QuorumChecker)?
@@ -30,12 +30,12 @@ package actor RunExecutor {
     var stateMachine: RunStateMachine
     var healthSampler = HealthSampler()
     private var readiness = ReadinessTracker()
-    var waitThrottle = WaitReportThrottle()
+    var waitThrottle = WaitMessageThrottle()
     private var conditions: MaintenanceConditions
     /// A compact form of the run's events, which is stored in the cluster so that another computer can continue the
     /// run. Rebuilt from the journal when the run resumes.
     var checkpoint = RunCheckpoint()
-    var waits = CurrentWaits()
+    var waits = CurrentWaitReasons()
     /// The reason why the next step cannot start yet, by node. Not restored from the journal.
     var stepWaits: [String: WaitDescription] = [:]
     /// The progress of the run when this process started or resumed it.
@@ -44,7 +44,7 @@ package actor RunExecutor {
     var stateWriter: SharedRunStateWriter?
     /// The last failed attempt to validate the next wave against the live cluster. Not restored from the journal when
     /// the run resumes.
-    var failedProof: CachedWaveValidationFailure?
+    var failedProof: CachedValidationFailure?
     /// The reason why the next wave failed its validation against the live cluster. Not restored from the journal when
     /// the run resumes.
     var proofFailure: String?
@@ -79,7 +79,7 @@ package actor RunExecutor {
         time: any WallClock,
         validator: any WaveValidator,
         store: (any RunStateStore)? = nil,
-        gates: (any GateChecker)? = nil,
+        gates: (any HealthGateChecker)? = nil,
         nodeReplacement: (any NodeReplacementAPI)? = nil,
         deadNodes: (any DeadNodeCleanupOperations)? = nil,
         quorum: (any QuorumChecker)? = nil,
@@ -156,7 +156,7 @@ package actor RunExecutor {
 
     /// Halts the run because the API is unreachable or refuses its requests. A later process can resume the run.
     private func halt(because error: ClusterAPIError) async throws -> RunConclusion {
-        let code: HaltCode = if case .unreachable = error { .clusterUnreachable } else { .other }
+        let code: HaltReasonCode = if case .unreachable = error { .clusterUnreachable } else { .other }
         try await recordEvent(.halted(reason: "\(error)", code: code))
         await tryOrLog { try await control.releaseLease(holder: setup.holder) }
         return .halted(reason: "\(error)")
@@ -179,9 +179,11 @@ package actor RunExecutor {
 
     private func beginSession(isNew: Bool) async throws {
         if stateMachine.conclusion == .finished || stateMachine.conclusion == .aborted { return }
-        if let session = setup.session { try await recordEvent(.takenUp(by: session)) }
+        if let session = setup.session { try await recordEvent(.sessionStarted(by: session)) }
         try await endEvacuations()
-        if let (node, proof) = setup.poweredOffNode { try await recordEvent(.declaredOff(node: node, proof: proof)) }
+        if let (node, proof) = setup.poweredOffNode {
+            try await recordEvent(.declaredPoweredOff(node: node, evidence: proof))
+        }
         if setup.abortsRun {
             try await recordEvent(.aborting(by: setup.session?.user ?? setup.run.startedBy))
         } else if !isNew {
@@ -201,12 +203,12 @@ package actor RunExecutor {
 
     /// Records who has asked the run to stop.
     package nonisolated func recordStopRequest(by source: StopRequestSource, who: String?) {
-        inputQueue.put(.outcome([.stopRequested(by: source, who: who)], of: nil))
+        inputQueue.put(.outcome([.stopRequested(by: source, user: who)], of: nil))
     }
 
     /// Asks a stopping run to halt after the current step of each node.
     package nonisolated func hurry() {
-        inputQueue.put(.outcome([.hurried], of: nil))
+        inputQueue.put(.outcome([.quickStopRequested], of: nil))
         stop.send()
         control.cancelWaits()
     }
@@ -289,7 +291,9 @@ package actor RunExecutor {
                     let event = try await finalize(wanted)
                     if event != wanted { stateMachine.receive(.dropped(effect), at: time.now) }
                     try await recordEvent(event)
-                    if case .held(let reason) = event { report(.waiting(.window(reason: reason), at: time.now)) }
+                    if case .nodeStartsPaused(let reason) = event {
+                        report(.waiting(.window(reason: reason), at: time.now))
+                    }
                     if case .halted = wanted { try await reportMissingNodes() }
                     hasRecorded = true
                 case .conclude(let conclusion): return stateMachine.conclusion ?? conclusion
@@ -338,9 +342,9 @@ package actor RunExecutor {
             watchFreshness.end()
             stateMachine.receive(.watchLost(since: since), at: time.now)
             reportWait(.unreadable(reason: reason))
-        case .outcome([], of: .prove(let wave)):
+        case .outcome([], of: .validateWave(let wave)):
             stateMachine.receive(.unproven(wave: wave, reason: proofFailure), at: time.now)
-        case .outcome([], of: .proveEarlyStart): stateMachine.receive(.noEarlyStart, at: time.now)
+        case .outcome([], of: .validateEarlyStart): stateMachine.receive(.noEarlyStart, at: time.now)
         case .outcome([], of: .some(let effect)): stateMachine.receive(.dropped(effect), at: time.now)
         case .outcome(let events, let effect):
             for event in events { try await recordEvent(event) }
@@ -378,7 +382,7 @@ package actor RunExecutor {
         try await saveSharedState(event, at: instant)
         if case .waveAdmitted = event { waitThrottle.waveBegan() }
         endWait(after: event)
-        if case .skipWanted(let node, _) = event {
+        if case .skipRequested(let node, _) = event {
             skipRequests[node, default: 0] += 1
             skips.send()
         }

@@ -12,7 +12,7 @@ import Synchronization
 /// to get the pod, because the scheduler prefers nodes that have the image.
 package final class ImagePrePuller: Sendable {
     /// The planned move of a pod that is the only healthy one of its workload.
-    struct SingleReplicaMove: Hashable, Sendable {
+    struct SingletonPodMove: Hashable, Sendable {
         var workload: WorkloadID
         var from: String
         var to: String
@@ -20,7 +20,7 @@ package final class ImagePrePuller: Sendable {
 
     private struct State: Sendable {
         /// The moves whose images are still to be pulled, in the order of the plan.
-        var pending: [SingleReplicaMove]
+        var pending: [SingletonPodMove]
         /// The nodes that are cordoned.
         var cordonedNodes: Set<String> = []
         var reportedSubjects: Set<String> = []
@@ -59,18 +59,18 @@ package final class ImagePrePuller: Sendable {
     package var isEmpty: Bool { state.withLock { $0.pending.isEmpty } }
 
     /// Returns the moves of pods that are the only healthy pod of their workload.
-    static func singleReplicaMoves(of plan: Plan, in cluster: Cluster) -> [SingleReplicaMove] {
+    static func singleReplicaMoves(of plan: Plan, in cluster: Cluster) -> [SingletonPodMove] {
         var healthy: [WorkloadID: Int] = [:]
         for pod in cluster.pods where pod.isHealthy {
             if let workload = pod.workload { healthy[workload, default: 0] += 1 }
         }
-        var seen: Set<SingleReplicaMove> = []
+        var seen: Set<SingletonPodMove> = []
         return plan.waves.flatMap(\.moves).compactMap { move in
             guard move.to != move.from, let pod = cluster.pod(move.pod), !pod.startsFirst else { return nil }
             guard let workload = pod.workload, workload.keepsReplicas, healthy[workload, default: 0] <= 1 else {
                 return nil
             }
-            let podMove = SingleReplicaMove(workload: workload, from: move.from, to: move.to)
+            let podMove = SingletonPodMove(workload: workload, from: move.from, to: move.to)
             return seen.insert(podMove).inserted ? podMove : nil
         }
     }
@@ -109,7 +109,7 @@ package final class ImagePrePuller: Sendable {
         }
     }
 
-    private func takeNext() -> SingleReplicaMove? {
+    private func takeNext() -> SingletonPodMove? {
         if Task.isCancelled { return nil }
         return state.withLock { state in
             guard let index = state.pending.firstIndex(where: { !state.cordonedNodes.contains($0.to) }) else {
@@ -119,7 +119,7 @@ package final class ImagePrePuller: Sendable {
         }
     }
 
-    private func prepare(_ podMove: SingleReplicaMove) async {
+    private func prepare(_ podMove: SingletonPodMove) async {
         guard let target = targets[podMove.to],
             let images = await tryOrLog({ try await source.images(of: podMove.workload) })
         else {

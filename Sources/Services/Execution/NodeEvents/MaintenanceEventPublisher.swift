@@ -9,7 +9,7 @@ package struct MaintenanceEventPublisher: Sendable {
     private let run: String
     private let outbox: MessageOutbox<NodeMaintenanceEvent>
     private let conditions: (keeper: NodeConditionWriter, bell: MessageOutbox<Void>)?
-    private let workloads = NotifiedWorkloads()
+    private let workloads = WorkloadEventDeduplicator()
 
     /// - Parameters:
     ///   - announcer: nil if the orchestrator has no events.
@@ -57,7 +57,7 @@ package struct MaintenanceEventPublisher: Sendable {
 
 /// Remembers for which workloads a Kubernetes Event was published, so that a workload gets only one Event for each
 /// drained node.
-private final class NotifiedWorkloads: Sendable {
+private final class WorkloadEventDeduplicator: Sendable {
     private struct Entry: Hashable {
         var workload: WorkloadID
         var node: String
@@ -90,7 +90,7 @@ extension RunEvent {
         case .retired(let node): notice(node, "MaintenanceFinished", "The node has left service for good")
         case .nodeFailed(let node, _, let reason):
             notice(node, "MaintenanceFailed", "The maintenance has failed: \(reason)", isWarning: true)
-        case .left(let node, let reason):
+        case .leftCordoned(let node, let reason):
             notice(node, "MaintenanceFailed", "The node stays cordoned: \(reason)", isWarning: true)
         default: nil
         }

@@ -5,15 +5,15 @@ package import Rollout
 /// The user's settings for how a run executes its plan.
 package struct RunExecutionSettings: Hashable, Sendable {
     /// The maintenance windows in which waves may start.
-    package var windows: WindowSchedule
-    package var gates: GateNames
+    package var windows: MaintenanceWindowSchedule
+    package var gates: HealthGateNames
     package var pace: NextWaveStartPolicy
     /// The number of additional nodes that may be drained while the maximum number of nodes is in maintenance. Nil
     /// means none.
     package var drainAhead: CountOrPercent?
     /// The maximum number of concurrent evictions, over all nodes. Nil means no limit.
     package var maxConcurrentEvictions: Int?
-    package var onWindowClose: WindowClosePolicy
+    package var onWindowClose: MaintenanceWindowEndPolicy
     /// The number of failed nodes at which the run stops.
     package var maxFailures: Int
     package var haltsOnDrift: Bool
@@ -21,15 +21,15 @@ package struct RunExecutionSettings: Hashable, Sendable {
     /// The number of the wave after which the run halts. Nil to execute the whole plan.
     package var lastWave: Int?
     /// The run's maintenance windows, and the scheduled maintenance that started it, if any. The journal records both.
-    package var conditions = RunStartConditions()
+    package var conditions = RunStartSettings()
     /// True if the run only finishes the nodes that are already in maintenance, and then halts. See
     /// ``RunSpec/startsNoWave``.
     package var startsNoWave = false
 
     /// Creates the rules from the settings file.
-    package init(_ policy: PolicySettings, gates: [GateSettings], windows: WindowSchedule) {
+    package init(_ policy: PolicySettings, gates: [HealthGateSettings], windows: MaintenanceWindowSchedule) {
         self.windows = windows
-        self.gates = GateNames(gates)
+        self.gates = HealthGateNames(gates)
         pace = policy.pace == .eager ? .eager : .wave
         drainAhead = policy.drainAhead
         maxConcurrentEvictions = policy.podsAtOnce
@@ -47,7 +47,7 @@ extension RunExecutionSettings {
     /// - Parameter takesOver: true if the run is resumed on another computer, with that computer's settings. If these
     ///   settings have no maintenance windows, the run keeps its own.
     package func continuing(
-        _ earlier: RunStartConditions,
+        _ earlier: RunStartSettings,
         takesOver: Bool,
         at now: Instant
     ) throws -> RunExecutionSettings {
@@ -59,15 +59,18 @@ extension RunExecutionSettings {
             return rules
         }
         (rules.conditions.windows, rules.conditions.followsSettings) = (earlier.windows, false)
-        rules.windows = try WindowSchedule(earlier.windows.compactMap { MaintenanceWindowSettings($0) }, from: now)
+        rules.windows = try MaintenanceWindowSchedule(
+            earlier.windows.compactMap { MaintenanceWindowSettings($0) },
+            from: now
+        )
         return rules
     }
 }
 
-extension GateNames {
-    fileprivate init(_ gates: [GateSettings]) {
-        func names(_ place: GateSettings.GatePhase) -> [String] {
-            gates.filter { $0.phases.contains(place) }.map(\.name)
+extension HealthGateNames {
+    fileprivate init(_ gates: [HealthGateSettings]) {
+        func names(_ phase: HealthGateSettings.RunPhase) -> [String] {
+            gates.filter { $0.phases.contains(phase) }.map(\.name)
         }
         self.init(start: names(.start), waves: names(.waves), nodes: names(.nodes), end: names(.end))
     }

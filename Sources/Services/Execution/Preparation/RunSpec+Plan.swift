@@ -9,7 +9,7 @@ extension RunSpec {
     ///   maintenance windows.
     package init(
         _ plan: Plan,
-        _ jobs: NodePlaybookJobs,
+        _ jobs: NodePlaybookTasks,
         _ rules: RunExecutionSettings,
         _ timeouts: TimeoutSettings,
         expecting times: DurationEstimates

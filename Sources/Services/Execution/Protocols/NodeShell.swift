@@ -22,13 +22,17 @@ package protocol NodeShell: Sendable {
         variables: [String: String],
         rebootTimeout: Duration,
         rebootedFrom: String?,
-        pass: StepGuard
-    ) async throws -> StepReport
+        stepGuard: StepGuard
+    ) async throws -> PlaybookStepResult
 
     /// Runs a playbook's `needed` script to find out whether the node needs maintenance.
     ///
     /// - Returns: `done` if it does, `alreadyDone` if it does not, and `failed` if the script gives no clear answer.
-    func checkNeeded(script: String, on node: NodeSSHTarget, variables: [String: String]) async throws -> StepReport
+    func checkNeeded(
+        script: String,
+        on node: NodeSSHTarget,
+        variables: [String: String]
+    ) async throws -> PlaybookStepResult
 
     /// Checks whether a script that any Evenkeel process has started is running on the machine.
     ///

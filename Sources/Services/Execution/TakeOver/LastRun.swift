@@ -23,7 +23,8 @@ package struct LastRun: Sendable {
 
     /// The values of the playbook's inputs that were used when the run was last started or resumed.
     package var inputs: [String: String] {
-        events.reversed().lazy.compactMap { if case .takenUp(let session) = $0 { session.inputs } else { nil } }.first
+        events.reversed().lazy.compactMap { if case .sessionStarted(let session) = $0 { session.inputs } else { nil } }
+            .first
             ?? [:]
     }
 }

@@ -132,7 +132,7 @@ package struct MaintenanceRecord: Hashable, Sendable, Codable {
 
     /// The state in which a run was last seen. Only progress since that state is added to the maintenance window, so
     /// that nothing is counted twice.
-    package struct RunProgressAtLastPoll: Hashable, Sendable, Codable {
+    package struct LastSeenProgress: Hashable, Sendable, Codable {
         package var id: String
         package var sessionCount: Int
         package var doneNodes: [String]
@@ -155,7 +155,7 @@ package struct MaintenanceRecord: Hashable, Sendable, Codable {
 
     /// A pause that a user requested while no process was executing the run. The pause ends when a process resumes the
     /// run.
-    package struct IdleRunPauseRequest: Hashable, Sendable, Codable {
+    package struct PendingPauseRequest: Hashable, Sendable, Codable {
         package var run: String
         package var sessionCount: Int
         package var who: String
@@ -197,11 +197,11 @@ package struct MaintenanceRecord: Hashable, Sendable, Codable {
     /// settings.
     package var lastSuccess: [String: Instant]?
     package var notices: [PendingHookNotification]?
-    package var pause: IdleRunPauseRequest?
+    package var pause: PendingPauseRequest?
     /// A run that the scheduler gave up while the run waited for its maintenance window. The run state in the cluster
     /// may still show this run as unfinished, so the scheduler must remember to ignore it.
-    package var discardedRun: RunProgressAtLastPoll?
-    package var lastRun: RunProgressAtLastPoll?
+    package var discardedRun: LastSeenProgress?
+    package var lastRun: LastSeenProgress?
     /// True if nodes may be cordoned now. Set when a process is started for a run, and when the last run is found to be
     /// active or to have cordoned nodes.
     package var mayHaveNodesOut: Bool?

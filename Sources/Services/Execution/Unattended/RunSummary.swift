@@ -30,7 +30,7 @@ package struct RunSummary: Hashable, Sendable {
     package var reason = ""
     /// The conditions under which the run was started, such as its maintenance windows. Nil for a run of an older
     /// Evenkeel release.
-    package var conditions: RunStartConditions?
+    package var conditions: RunStartSettings?
     /// The number of processes that have started or resumed the run.
     package var sessionCount = 0
     /// The nodes whose maintenance is complete, sorted.
@@ -62,12 +62,12 @@ extension RunSummary {
     ///   - isRunning: true if a process holds the run's lock or Lease.
     package init(id: String, _ events: [RecordedEvent], _ stateMachine: RunStateMachine, isRunning: Bool) {
         self.init(id: id, state: .running)
-        var last = LastProcess()
-        var next: LastProcess?
+        var last = LastSessionEvents()
+        var next: LastSessionEvents?
         for entry in events {
             switch entry.event {
-            case .takenUp(let session):
-                (sessionCount, conditions, next) = (sessionCount + 1, session.conditions, LastProcess())
+            case .sessionStarted(let session):
+                (sessionCount, conditions, next) = (sessionCount + 1, session.conditions, LastSessionEvents())
             case .skipped(let node, let reason, let code):
                 skippedNodes[node] = code?.leavesNothingToDo == true ? nil : reason
             case .nodeFailed(let node, _, let reason): skippedNodes[node] = reason
@@ -98,8 +98,8 @@ extension RunSummary {
     }
 
     /// The events with which the last process of the run ended.
-    private struct LastProcess {
-        var halt: (reason: String, code: HaltCode?)?
+    private struct LastSessionEvents {
+        var halt: (reason: String, code: HaltReasonCode?)?
         var requests: [(source: StopRequestSource, who: String?, at: Instant)] = []
         var isInterrupted = false
 
@@ -128,7 +128,7 @@ extension RunSummary {
 
     /// Determines why the run has stopped. A failure or a user's request takes precedence, even if the process crashed
     /// before it halted.
-    private static func stop(of process: LastProcess, _ stateMachine: RunStateMachine) -> (StopCause, String) {
+    private static func stop(of process: LastSessionEvents, _ stateMachine: RunStateMachine) -> (StopCause, String) {
         if stateMachine.isAborting { return (.person, "a person has begun to abort it") }
         if let failure = failure(of: process, stateMachine) { return (.failure, failure) }
         if let who = process.requestingUser { return (.person, "it was paused by \(who)") }
@@ -141,18 +141,20 @@ extension RunSummary {
     }
 
     /// Returns the failure that a user must check. Nil if there is none.
-    private static func failure(of process: LastProcess, _ stateMachine: RunStateMachine) -> String? {
+    private static func failure(of process: LastSessionEvents, _ stateMachine: RunStateMachine) -> String? {
         if let (name, node) = stateMachine.nodes.filter(\.value.hasFailedAfterDrain).min(by: { $0.key < $1.key }) {
             return "\(name): \(node.failure?.reason ?? "failed")"
         }
         if let gate = stateMachine.failedGate { return gate }
         if let cause = stateMachine.stopReason, !stateMachine.stopsOnRequest { return cause }
-        guard let halt = process.halt, HaltCode(stored: halt.code, reason: halt.reason) == .other else { return nil }
+        guard let halt = process.halt, HaltReasonCode(stored: halt.code, reason: halt.reason) == .other else {
+            return nil
+        }
         return halt.reason
     }
 }
 
 extension RunEvent {
     /// The user and the process that started or resumed the run, from a `takenUp` event. Nil for other events.
-    package var session: RunSession? { if case .takenUp(let session) = self { session } else { nil } }
+    package var session: RunSession? { if case .sessionStarted(let session) = self { session } else { nil } }
 }

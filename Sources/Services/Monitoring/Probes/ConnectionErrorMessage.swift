@@ -36,7 +36,7 @@ package struct ConnectionErrorMessage: CustomStringConvertible {
         case .proxyFailed: "\(server): the proxy does not lead there"
         case .tls(.unknownAuthority):
             "\(server): its certificate is not trusted: name the file of its authority as `ca` in the settings"
-        case .tls(let fault): "\(server): \(text(for: fault))"
+        case .tls(let tlsError): "\(server): \(text(for: tlsError))"
         case .timeout: "\(server) does not answer"
         case .connectionLost: "\(server) ended the connection before the answer was complete"
         case .responseTooLarge: "\(server) answers with more than can be read"

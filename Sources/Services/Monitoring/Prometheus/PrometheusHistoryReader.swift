@@ -34,8 +34,8 @@ package struct PrometheusHistoryReader: Sendable {
     }
 
     /// - Throws: `UserError` if a query from the command line fails.
-    package func records(in window: Interval) async throws -> [ProbeRecord] {
-        var records: [ProbeRecord] = []
+    package func records(in window: TimeRange) async throws -> [ProbeMeasurements] {
+        var records: [ProbeMeasurements] = []
         for probe in commandLineProbes { records.append(try await record(probe, window)) }
         for probe in configuredProbes {
             do { records.append(try await record(probe, window)) } catch let error as UserError {
@@ -45,11 +45,11 @@ package struct PrometheusHistoryReader: Sendable {
         return records
     }
 
-    private func record(_ probe: ProbeSettings, _ window: Interval) async throws -> ProbeRecord {
+    private func record(_ probe: ProbeSettings, _ window: TimeRange) async throws -> ProbeMeasurements {
         guard case .prometheus(let query, let server, let threshold) = probe.target else {
-            return ProbeRecord(ProbeID(probe), sources: [])
+            return ProbeMeasurements(ProbeID(probe), sources: [])
         }
-        var fold = ProbeUpOrDownPeriodBuilder(every: probe.interval)
+        var fold = ProbeTimelineBuilder(every: probe.interval)
         var isEmpty = true
         let step = probe.interval.milliseconds
         // Round the start time up to a multiple of the query's step, so that the same query always gives the same
@@ -65,7 +65,7 @@ package struct PrometheusHistoryReader: Sendable {
             start += Self.maxPointsPerQuery * step
         }
         if isEmpty { warn("\(probe.workload): the query `\(query)` has no data in this time: check its names") }
-        return ProbeRecord(ProbeID(probe), sources: [fold.changes()])
+        return ProbeMeasurements(ProbeID(probe), sources: [fold.changes()])
     }
 
     private func points(

@@ -10,7 +10,7 @@ import Support
 package struct ActiveProbes: Sendable {
     private let runner: ProbeRunner
     private let prober: LiveWorkloadProber
-    private let file: ObservationDatabase
+    private let file: HealthDatabase
     private let note: @Sendable (String) -> Void
     /// The number of configured probes, without the control plane probe.
     package let count: Int
@@ -45,13 +45,13 @@ package struct ActiveProbes: Sendable {
         if ![Cluster.etcd, Cluster.dqlite].contains(cluster.datastore) {
             controlPlaneProbe.workload = "\(backend.clusterName)/control-plane"
         }
-        return ActiveProbes(probes + [controlPlaneProbe], prober, try ObservationDatabase.open(path: path), note)
+        return ActiveProbes(probes + [controlPlaneProbe], prober, try HealthDatabase.open(path: path), note)
     }
 
     private init(
         _ probes: [ProbeSettings],
         _ prober: LiveWorkloadProber,
-        _ file: ObservationDatabase,
+        _ file: HealthDatabase,
         _ note: @escaping @Sendable (String) -> Void
     ) {
         (self.prober, self.file, self.note) = (prober, file, note)

@@ -5,16 +5,16 @@ import ClusterModel
 /// is a period in which the cluster was watched without a gap.
 struct HealthRecordingState {
     /// The current health of the cluster's workloads, PDBs and nodes. Nil while the cluster cannot be watched.
-    private var counts: HealthCounts?
+    private var counts: ClusterHealthTracker?
     /// The last recorded observation of each workload, PDB and node.
-    private var written: [WatchedHealthSample.Subject: WatchedHealthSample]
-    private var pending: [WatchedHealthSample] = []
+    private var written: [HealthObservation.MonitoredObject: HealthObservation]
+    private var pending: [HealthObservation] = []
     /// The latest wall-clock time that was seen. Timestamps never go below this value. So if the clock is set back, the
     /// records that were first written for that time stay valid.
     private var latest = Instant(milliseconds: .min)
     /// Intervals in the future for which the log already has records, because the clock was ahead when they were
     /// written. Earliest first.
-    private var coveredIntervals: [Interval]
+    private var coveredIntervals: [TimeRange]
     private var lastFlush: Instant?
     private var lastPruned: Instant?
     /// The log's ID for the current span: the period in which the cluster has been watched without a gap. Nil until the
@@ -24,7 +24,7 @@ struct HealthRecordingState {
     private(set) var workloads = 0
     private(set) var nodes = 0
 
-    init(known: [WatchedHealthSample] = [], coveredIntervals: [Interval] = []) {
+    init(known: [HealthObservation] = [], coveredIntervals: [TimeRange] = []) {
         written = Dictionary(known.map { ($0.subject, $0) }, uniquingKeysWith: { _, last in last })
         self.coveredIntervals = coveredIntervals
         latest = known.map(\.at).filter { at in coveredIntervals.first.map { at < $0.start } ?? true }.max() ?? latest
@@ -33,7 +33,7 @@ struct HealthRecordingState {
     var isWatching: Bool { counts != nil }
 
     mutating func reset(to cluster: Cluster, now: Instant) {
-        counts = HealthCounts(cluster, guarded: workloadsByBudget)
+        counts = ClusterHealthTracker(cluster, guarded: workloadsByBudget)
         if lastFlush == nil { lastFlush = now }
         recordAll(now, includesUnchanged: !coveredIntervals.isEmpty)
     }
@@ -72,7 +72,7 @@ struct HealthRecordingState {
     }
 
     /// Returns the observations to write, and the time up to which they are complete.
-    mutating func takePending(now: Instant) -> ([WatchedHealthSample], until: Instant) {
+    mutating func takePending(now: Instant) -> ([HealthObservation], until: Instant) {
         defer { pending = [] }
         lastFlush = now
         return (pending, monotonicTime(now))
@@ -115,19 +115,19 @@ struct HealthRecordingState {
         workloads = readings.count { if case .workload = $0.subject { true } else { false } }
         nodes = readings.count { if case .node = $0.subject { true } else { false } }
         let at = monotonicTime(now)
-        let present = Set(readings.flatMap { WatchedHealthSample.all(of: $0, at: at) }.map(\.subject))
+        let present = Set(readings.flatMap { HealthObservation.all(of: $0, at: at) }.map(\.subject))
         record(readings, at: at, includesUnchanged: includesUnchanged)
         for (subject, known) in written where (includesUnchanged || known.wanted != 0) && !present.contains(subject) {
-            append(WatchedHealthSample(at: at, subject: subject, healthy: 0, wanted: 0))
+            append(HealthObservation(at: at, subject: subject, healthy: 0, wanted: 0))
         }
     }
 
     private mutating func record(
-        _ readings: [CurrentResourceHealth],
+        _ readings: [ObjectHealth],
         at instant: Instant,
         includesUnchanged: Bool = false
     ) {
-        for seen in readings.flatMap({ WatchedHealthSample.all(of: $0, at: instant) }) {
+        for seen in readings.flatMap({ HealthObservation.all(of: $0, at: instant) }) {
             // Record only changed values. Skip an object that was never recorded and has no desired or healthy pods,
             // such as a workload that is scaled to zero.
             let isChanged =
@@ -137,7 +137,7 @@ struct HealthRecordingState {
         }
     }
 
-    private mutating func append(_ observation: WatchedHealthSample) {
+    private mutating func append(_ observation: HealthObservation) {
         written[observation.subject] = observation
         pending.append(observation)
     }
@@ -148,19 +148,19 @@ struct HealthRecordingState {
     }
 }
 
-extension WatchedHealthSample {
+extension HealthObservation {
     /// Converts a reading to observations. A node has two: whether it is Ready, and whether it is schedulable.
-    fileprivate static func all(of reading: CurrentResourceHealth, at instant: Instant) -> [WatchedHealthSample] {
-        let seen = WatchedHealthSample(
+    fileprivate static func all(of reading: ObjectHealth, at instant: Instant) -> [HealthObservation] {
+        let seen = HealthObservation(
             at: instant,
-            subject: Subject(reading.subject),
+            subject: MonitoredObject(reading.subject),
             healthy: reading.healthy,
             wanted: reading.wanted,
             workloads: reading.workloads,
             zone: reading.zone
         )
         guard case .node(let name) = reading.subject else { return [seen] }
-        let cordon = WatchedHealthSample(
+        let cordon = HealthObservation(
             at: instant,
             subject: .schedulable(node: name),
             healthy: reading.wanted > 0 && !reading.isCordoned ? 1 : 0,
@@ -169,14 +169,14 @@ extension WatchedHealthSample {
         return [seen, cordon]
     }
 
-    fileprivate func hasSameValues(as other: WatchedHealthSample) -> Bool {
+    fileprivate func hasSameValues(as other: HealthObservation) -> Bool {
         healthy == other.healthy && wanted == other.wanted && zone == other.zone
             && Set(other.workloads).isSubset(of: workloads)
     }
 }
 
-extension WatchedHealthSample.Subject {
-    init(_ subject: CurrentResourceHealth.Subject) {
+extension HealthObservation.MonitoredObject {
+    init(_ subject: ObjectHealth.MonitoredObject) {
         switch subject {
         case .workload(let id): self = .workload(id)
         case .budget(let id): self = .budget(id)

@@ -15,7 +15,7 @@ package enum HealthWatcherEvent: Hashable, Sendable {
     case clockChanged(by: Duration)
     /// The log already has records for this future interval, because the clock was ahead when they were written. These
     /// records are not overwritten.
-    case alreadyRecorded(Interval)
+    case alreadyRecorded(TimeRange)
 }
 
 /// Watches a cluster between runs, and records the health changes of its workloads, PDBs and nodes.
@@ -25,7 +25,7 @@ package enum HealthWatcherEvent: Hashable, Sendable {
 package actor HealthWatcher {
     private let control: any ClusterMaintenanceAPI
     private let checkLiveness: (@Sendable () async throws -> Void)?
-    private let log: any WatchedHealthSampleLog
+    private let log: any HealthObservationLog
     private let clock: any WallClock
     private let clockShift: @Sendable () -> Duration
     private let flushInterval: Duration
@@ -57,7 +57,7 @@ package actor HealthWatcher {
         control: some ClusterMaintenanceAPI,
         checkLiveness: (@Sendable () async throws -> Void)? = nil,
         clockShift: @escaping @Sendable () -> Duration = { .zero },
-        log: some WatchedHealthSampleLog,
+        log: some HealthObservationLog,
         time: some WallClock,
         flushInterval: Duration = .seconds(5),
         retention: Duration? = nil,
@@ -100,14 +100,14 @@ package actor HealthWatcher {
         let covered = try await log.spans(endingAfter: time.now + flushInterval)
         state = HealthRecordingState(known: try await log.latest(), coveredIntervals: covered)
         if let first = covered.first, let last = covered.last {
-            notify(.alreadyRecorded(Interval(from: max(first.start, time.now), to: last.end)))
+            notify(.alreadyRecorded(TimeRange(from: max(first.start, time.now), to: last.end)))
         }
     }
 
     private func applyClockChange(_ change: ClockChangedError) async throws {
         notify(.clockChanged(by: change.shift - appliedShift))
         appliedShift = change.shift
-        time = TimeChangeAdjustedClock(base: clock, shift: change.shift)
+        time = OffsetWallClock(base: clock, shift: change.shift)
         confirmedUntil = nil
         try await readLog()
     }

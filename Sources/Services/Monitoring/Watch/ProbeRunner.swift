@@ -14,7 +14,7 @@ package actor ProbeRunner {
         var settings: ProbeSettings
         var session: Int64?
         var queue = ProbeResultQueue()
-        var fold: ProbeUpOrDownPeriodBuilder
+        var fold: ProbeTimelineBuilder
         var statistics: ProbeResultCounts
     }
 
@@ -43,7 +43,7 @@ package actor ProbeRunner {
         states = probes.filter(\.isActive).map {
             ProbeState(
                 settings: $0,
-                fold: ProbeUpOrDownPeriodBuilder(every: $0.interval),
+                fold: ProbeTimelineBuilder(every: $0.interval),
                 statistics: ProbeResultCounts(start: now)
             )
         }
@@ -114,7 +114,7 @@ package actor ProbeRunner {
             if now.since(statistics.start) >= Self.percentilePeriod {
                 states[index].statistics = ProbeResultCounts(start: now)
             }
-            try await log.extendProbe(session, with: spans, looks: statistics, until: now)
+            try await log.extendProbe(session, with: spans, resultCounts: statistics, until: now)
         }
     }
 }

@@ -66,13 +66,13 @@ package struct SSHAccessResolver: Sendable {
     /// - Parameter address: the node's address in the cluster. It is used if the SSH configuration has no `HostName`
     ///   for the node. `Host` blocks for this address then apply too.
     package mutating func target(_ node: String, labels: Labels = [:], address: String? = nil) -> NodeSSHTarget {
-        let way = settings.sshSettings(to: node, labels: labels)
-        if let known = hosts[node], known.nodeSettings == way, known.address == address {
+        let sshOptions = settings.sshSettings(to: node, labels: labels)
+        if let known = hosts[node], known.nodeSettings == sshOptions, known.address == address {
             return Self.target(known.resolved)
         }
         do {
-            let resolved = try config.host(node, options(of: way), at: way.host, address: address)
-            hosts[node] = Entry(resolved: resolved, nodeSettings: way, address: address)
+            let resolved = try config.host(node, options(of: sshOptions), at: sshOptions.host, address: address)
+            hosts[node] = Entry(resolved: resolved, nodeSettings: sshOptions, address: address)
             return Self.target(resolved)
         } catch {
             failure = failure ?? error
@@ -88,11 +88,11 @@ package struct SSHAccessResolver: Sendable {
     }
 
     /// The options that override the SSH configuration.
-    private func options(of way: NodeSSHSettings) -> [SSHConfigSetting] {
+    private func options(of sshOptions: NodeSSHSettings) -> [SSHConfigSetting] {
         var options: [SSHConfigSetting] = []
-        if let user = flags.user ?? way.user { options.append(.user(user)) }
-        if let port = flags.port ?? way.port { options.append(.port(port)) }
-        if let jumps = flags.jumps.isEmpty ? way.jump : flags.jumps { options.append(.jumps(jumps)) }
+        if let user = flags.user ?? sshOptions.user { options.append(.user(user)) }
+        if let port = flags.port ?? sshOptions.port { options.append(.port(port)) }
+        if let jumps = flags.jumps.isEmpty ? sshOptions.jump : flags.jumps { options.append(.jumps(jumps)) }
         return options
     }
 
@@ -146,15 +146,15 @@ package struct SSHAccessResolver: Sendable {
         let identity = flags.identity ?? entry.nodeSettings.identity
         let route: SSHProxyRoute
         do { route = try config.route(to: resolved) } catch { throw UserError("\(error)") }
-        var way = SSHNodeShell.Options.NodeSSHRoute(
+        var sshOptions = SSHNodeShell.Options.NodeSSHRoute(
             auth: .init(
                 credentials: try await keys.credentials(resolved, identity: identity),
                 hostKeys: try policies.policy(for: resolved)
             )
         )
-        way.hostKeyAlias = resolved.hostKeyAlias
-        way.bindAddress = resolved.bindAddress
-        if route.jumps.isEmpty { way.proxyCommand = route.command }
+        sshOptions.hostKeyAlias = resolved.hostKeyAlias
+        sshOptions.bindAddress = resolved.bindAddress
+        if route.jumps.isEmpty { sshOptions.proxyCommand = route.command }
         for notice in resolved.unsupportedOptions + route.jumps.flatMap(\.unsupportedOptions)
         where SSHConfigWarningDeduplicator.isNew(notice) {
             note("note: \(notice)")
@@ -163,13 +163,13 @@ package struct SSHAccessResolver: Sendable {
             var endpoint = SSHEndpoint(host: jump.host, port: jump.port, user: jump.user)
             endpoint.hostKeyAlias = jump.hostKeyAlias
             if index == 0 { (endpoint.proxyCommand, endpoint.bindAddress) = (route.command, jump.bindAddress) }
-            let pass = SSHNodeShell.Options.AuthOptions(
+            let jumpAuth = SSHNodeShell.Options.AuthOptions(
                 credentials: try await credentials(jump, identity, &keys),
                 hostKeys: try policies.policy(for: jump)
             )
-            way.jumps.append(SSHNodeShell.Options.JumpHostOptions(endpoint: endpoint, auth: pass))
+            sshOptions.jumps.append(SSHNodeShell.Options.JumpHostOptions(endpoint: endpoint, auth: jumpAuth))
         }
-        return way
+        return sshOptions
     }
 
     /// The credentials for a jump host: the key from the command line or the settings, then the keys that the SSH

@@ -5,7 +5,7 @@ import SSH
 import Support
 
 /// The playbook checks to run on one node before any node is drained.
-package struct NodePreflightJob: Sendable {
+package struct NodePreflightTask: Sendable {
     package var target: NodeSSHTarget
     package var requires: PlaybookRequirements
     /// The playbook's `needed` script, which checks whether the node needs maintenance. Nil to skip that check.
@@ -41,7 +41,7 @@ extension SSHNodeShell {
     /// Runs the preflight checks on a node, without changing it. A lost connection is a finding, not an error.
     ///
     /// - Throws: `CancellationError`.
-    package func preflight(_ job: NodePreflightJob) async throws -> PlaybookPreflightResult {
+    package func preflight(_ job: NodePreflightTask) async throws -> PlaybookPreflightResult {
         var result = PlaybookPreflightResult()
         do {
             try await checkRequirements(of: job, &result)
@@ -59,7 +59,7 @@ extension SSHNodeShell {
         return result
     }
 
-    private func checkRequirements(of job: NodePreflightJob, _ result: inout PlaybookPreflightResult) async throws {
+    private func checkRequirements(of job: NodePreflightTask, _ result: inout PlaybookPreflightResult) async throws {
         let scripts = (job.checks + job.steps).flatMap { $0.scripts.map(\.text) } + [job.needed].compactMap(\.self)
         let interpreters = Set(scripts.map { ScriptInterpreter(of: $0).program }).subtracting(["sh"]).sorted()
         let programs = job.requires.programs + interpreters.map { [$0] }
@@ -84,7 +84,7 @@ extension SSHNodeShell {
         }
     }
 
-    private func checkNeeded(_ job: NodePreflightJob, _ result: inout PlaybookPreflightResult) async throws {
+    private func checkNeeded(_ job: NodePreflightTask, _ result: inout PlaybookPreflightResult) async throws {
         guard let script = job.needed else { return }
         let answer = try await ask(
             needed: script,
@@ -96,11 +96,11 @@ extension SSHNodeShell {
         if answer.outcome == .failed { result.add(.neededFailed(answer.cause)) }
     }
 
-    private func runChecks(of job: NodePreflightJob, _ result: inout PlaybookPreflightResult) async throws {
+    private func runChecks(of job: NodePreflightTask, _ result: inout PlaybookPreflightResult) async throws {
         // Without preflight scripts, a run does not need to test the uploads here. The run uploads the files next
         // anyway, and stops if a file is missing.
         if job.checks.isEmpty, job.keepsUploads { return }
-        let links: PreflightUploadSymlinkFolder?
+        let links: UploadPreviewFolder?
         do { links = try await makeUploadPreview(for: job) } catch let problem as UploadError {
             let text = redacted("a file of the playbook cannot be sent: \(problem)")
             return result.add(
@@ -108,7 +108,7 @@ extension SSHNodeShell {
             )
         }
         for round in job.variablesPerHop {
-            var variables = round.merging(PlaybookFunctions.preflightVariables) { $1 }
+            var variables = round.merging(PlaybookShellLibrary.preflightVariables) { $1 }
             variables["EVENKEEL_UPLOADS"] = links?.folder ?? ""
             for check in job.checks { try await run(check, on: job.target, variables, &result) }
         }

@@ -4,7 +4,7 @@ import SSH
 
 /// A temporary folder on a node, in which preflight scripts can see the files that the steps will upload later. Inside
 /// this folder, each file has a symbolic link under the path at which the file will be installed.
-struct PreflightUploadSymlinkFolder {
+struct UploadPreviewFolder {
     var folder: String
     /// The files that were newly uploaded to the node for the checks. Paths are relative to the login user's home
     /// folder.
@@ -19,7 +19,7 @@ extension SSHNodeShell {
     ///
     /// - Returns: nil if the job has no files or no checks.
     /// - Throws: ``UploadError`` for a file that is missing locally or does not fit on the node.
-    func makeUploadPreview(for job: NodePreflightJob) async throws -> PreflightUploadSymlinkFolder? {
+    func makeUploadPreview(for job: NodePreflightTask) async throws -> UploadPreviewFolder? {
         var links: [String: String] = [:]
         var sent: [String] = []
         do {
@@ -36,12 +36,12 @@ extension SSHNodeShell {
             }
         } catch let error where error is UploadError || (error as? SSHError)?.isFileError == true {
             if !sent.isEmpty {
-                try await remove(PreflightUploadSymlinkFolder(folder: "", uploadedPaths: sent), of: job)
+                try await remove(UploadPreviewFolder(folder: "", uploadedPaths: sent), of: job)
             }
             throw UploadError("\(error)")
         }
         return links.isEmpty
-            ? nil : PreflightUploadSymlinkFolder(folder: try await link(links, on: job.target), uploadedPaths: sent)
+            ? nil : UploadPreviewFolder(folder: try await link(links, on: job.target), uploadedPaths: sent)
     }
 
     /// Creates a temporary folder on the node, with a symbolic link for each file.
@@ -65,7 +65,7 @@ extension SSHNodeShell {
         return folder
     }
 
-    func remove(_ preview: PreflightUploadSymlinkFolder, of job: NodePreflightJob) async throws {
+    func remove(_ preview: UploadPreviewFolder, of job: NodePreflightTask) async throws {
         let paths = [preview.folder].filter { !$0.isEmpty } + (job.keepsUploads ? [] : preview.uploadedPaths)
         // Remove the staging folders only if they are empty. `rmdir` fails for a folder that still has uploaded files,
         // and that failure is ignored.

@@ -39,15 +39,15 @@ package struct DeadMachineController: Sendable {
     private static let day = Duration.seconds(86_400)
 
     private let settings: DeadMachineSettings
-    private let actions: any DeadMachineActions
+    private let actions: any DeadMachineHandler
     private let time: any WallClock
     private var record = PersistedState()
 
-    package init(_ settings: DeadMachineSettings, _ actions: any DeadMachineActions, time: any WallClock) {
+    package init(_ settings: DeadMachineSettings, _ actions: any DeadMachineHandler, time: any WallClock) {
         (self.settings, self.actions, self.time) = (settings, actions, time)
     }
 
-    static func undeliveredNotices(in files: ScheduledMaintenanceStateFiles) -> Int {
+    static func undeliveredNotices(in files: MaintenanceStateFiles) -> Int {
         FileManager.default.contents(atPath: "\(files.folder)/\(recordName)")
             .flatMap { data in tryOrLog { try JSONDecoder().decode(PersistedState.self, from: data) } }?.notices?.count
             ?? 0
@@ -139,7 +139,7 @@ package struct DeadMachineController: Sendable {
     /// the cluster. Nil if neither applies.
     private static func otherClaim(on node: Node, _ lockHolder: String?, at now: Instant) -> String? {
         if let hold = node.externalMaintenance, hold.state == .holding, !hold.isOver(at: now) {
-            return "it has the annotation \(MaintenanceHold.annotation)"
+            return "it has the annotation \(MaintenanceHoldAnnotation.annotation)"
         }
         return lockHolder.map { "\($0) has the cluster's lock" }
     }

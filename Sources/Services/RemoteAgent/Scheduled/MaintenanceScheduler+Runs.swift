@@ -25,7 +25,7 @@ extension MaintenanceScheduler {
         }
         guard let who = actions.pauseRequest, run?.state != .running else { return }
         if let run {
-            record.pause = MaintenanceRecord.IdleRunPauseRequest(run: run.id, sessionCount: run.sessionCount, who: who)
+            record.pause = MaintenanceRecord.PendingPauseRequest(run: run.id, sessionCount: run.sessionCount, who: who)
         } else {
             // There is no run to pause: the request came before a run started, or just as a run ended. Skip the current
             // maintenance window instead. The next window starts as usual.
@@ -147,7 +147,7 @@ extension MaintenanceScheduler {
     /// Adds the run's progress since the last poll to the record of the maintenance window that is open for the run.
     mutating func recordProgress(for run: RunSummary?) {
         let known = record.lastRun?.id == run?.id ? record.lastRun : nil
-        record.lastRun = run.map(MaintenanceRecord.RunProgressAtLastPoll.init)
+        record.lastRun = run.map(MaintenanceRecord.LastSeenProgress.init)
         record.mayHaveNodesOut = run.flatMap {
             $0.state == .running || !$0.isOver && !$0.cordonedNodes.isEmpty ? true : nil
         }

@@ -122,7 +122,11 @@ package struct MaintenanceScheduler: Sendable {
         } catch {
             try Task.checkCancellation()
             let text = "nothing starts, as its record cannot be read; nodes of its last run may be out of service"
-            notifyBlocked("\(text): \(error)", of: Self.generalNoticeName, once: WindowSchedule().day(of: time.now))
+            notifyBlocked(
+                "\(text): \(error)",
+                of: Self.generalNoticeName,
+                once: MaintenanceWindowSchedule().day(of: time.now)
+            )
             throw error
         }
     }

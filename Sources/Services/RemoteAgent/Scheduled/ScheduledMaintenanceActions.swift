@@ -8,12 +8,12 @@ package struct ScheduledMaintenance: Hashable, Sendable {
     /// The settings of this maintenance. If they define no maintenance windows, `entry.windows` is filled from the
     /// top-level `windows` setting.
     package var entry: ScheduledMaintenanceSettings
-    package var schedule: WindowSchedule
+    package var schedule: MaintenanceWindowSchedule
     /// The serial number of the signed order that has set up this maintenance. Nil if the maintenance comes from the
     /// settings file.
     package var order: Int?
 
-    package init(_ entry: ScheduledMaintenanceSettings, _ schedule: WindowSchedule, order: Int? = nil) {
+    package init(_ entry: ScheduledMaintenanceSettings, _ schedule: MaintenanceWindowSchedule, order: Int? = nil) {
         (self.entry, self.schedule, self.order) = (entry, schedule, order)
     }
 
@@ -22,7 +22,11 @@ package struct ScheduledMaintenance: Hashable, Sendable {
 
     /// - Throws: `UserError` for an unknown time zone.
     init(_ entry: ScheduledMaintenanceSettings, order: Int? = nil, at now: Instant) throws {
-        self.init(entry, try WindowSchedule(entry.windows, from: now + (.zero - Self.lookback)), order: order)
+        self.init(
+            entry,
+            try MaintenanceWindowSchedule(entry.windows, from: now + (.zero - Self.lookback)),
+            order: order
+        )
     }
 
     var name: String { entry.name }

@@ -7,14 +7,14 @@ import Support
 /// The cluster's last run, with the data that ``SubprocessMaintenanceActions`` needs to resume it.
 package struct RecordedRun: Sendable {
     package var summary: RunSummary
-    package var playbook: AttachedPlaybook?
+    package var playbook: EmbeddedPlaybook?
     /// The text of the run's plan file.
     package var plan: String
     /// True if the journal on this computer has the run's latest state. Otherwise the run must be resumed from the copy
     /// of its state that is stored in the cluster.
     package var isLocal: Bool
 
-    package init(summary: RunSummary, playbook: AttachedPlaybook?, plan: String, isLocal: Bool) {
+    package init(summary: RunSummary, playbook: EmbeddedPlaybook?, plan: String, isLocal: Bool) {
         (self.summary, self.playbook, self.plan, self.isLocal) = (summary, playbook, plan, isLocal)
     }
 }
@@ -24,7 +24,7 @@ package protocol ScheduledMaintenanceContext: HookNotificationSender {
     /// Reads the settings file again.
     func settings() throws -> Settings
     /// See ``Planning/AttachedPlaybook/digest``.
-    func digest(of playbook: AttachedPlaybook) -> String
+    func digest(of playbook: EmbeddedPlaybook) -> String
     func lastRun() async throws -> RecordedRun?
     /// Reads a state file of the scheduler from the state folder. If Evenkeel runs in a newly started pod, reads the
     /// copy in the cluster instead.

@@ -87,7 +87,7 @@ package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
     package var downWorkloads: [String]
 
     /// Returns nil if the objective selects no workload of the cluster.
-    package init?(_ named: NamedObjective, _ forecast: PlanForecast, in cluster: Cluster) {
+    package init?(_ named: WorkloadSLO, _ forecast: PlanForecast, in cluster: Cluster) {
         let matching = cluster.workloads.keys.filter { named.matches($0) && cluster.workloads[$0]?.replicas != nil }
             .sorted()
         if matching.isEmpty { return nil }

@@ -4,7 +4,7 @@ import ClusterModel
 /// A chart of the remaining error budget of an availability objective (SLO) over time. For comparison, a second line
 /// shows the whole budget being spent at a constant rate.
 struct ErrorBudgetChart {
-    let objective: PeriodReport.Objective
+    let objective: AvailabilityReport.SLOResult
     /// The path of the objective in the report's JSON.
     let path: String
     let page: HTMLPageContext
@@ -18,7 +18,7 @@ struct ErrorBudgetChart {
             return ""
         }
         let axis = TimeAxis(
-            interval: Interval(from: from, to: to),
+            interval: TimeRange(from: from, to: to),
             left: Self.left,
             right: Self.right,
             localTime: page.localTime

@@ -7,7 +7,7 @@ import Rollout
 ///
 /// A long run is split into parts that each fit on one printed page.
 package struct GanttChart {
-    private let run: PeriodReport.Run
+    private let run: AvailabilityReport.Run
     private let page: HTMLPageContext
 
     private static let maxRows = 600
@@ -15,7 +15,7 @@ package struct GanttChart {
     private static let rowsPerPage = 80
     private static let (label, right, top) = (210.0, 988.0, 26.0)
 
-    package init(run: PeriodReport.Run, page: HTMLPageContext) { (self.run, self.page) = (run, page) }
+    package init(run: AvailabilityReport.Run, page: HTMLPageContext) { (self.run, self.page) = (run, page) }
 
     /// The chart as HTML. Empty if no node was taken out of service.
     package var markup: HTMLMarkup {
@@ -25,7 +25,9 @@ package struct GanttChart {
         return Self.parts(of: Array(shown)).map(figure).joined + page.truncatedChartNote(moved.count > shown.count)
     }
 
-    private static func parts(of services: [PeriodReport.NodeMaintenance]) -> [[PeriodReport.NodeMaintenance]] {
+    private static func parts(
+        of services: [AvailabilityReport.NodeMaintenance]
+    ) -> [[AvailabilityReport.NodeMaintenance]] {
         let waves = Dictionary(grouping: services, by: \.wave).sorted { $0.key < $1.key }.map(\.value)
         return waves.reduce(into: []) { parts, wave in
             if let last = parts.last, last.count + wave.count <= rowsPerPage {
@@ -38,12 +40,12 @@ package struct GanttChart {
     }
 
     /// Draws one part of the chart, with its own time axis.
-    private func figure(_ services: [PeriodReport.NodeMaintenance]) -> HTMLMarkup {
+    private func figure(_ services: [AvailabilityReport.NodeMaintenance]) -> HTMLMarkup {
         let numbers = services[0].wave...services[services.count - 1].wave
         let waves = run.waves.filter { numbers.contains($0.number) }
         let times = waves.flatMap { [$0.from, $0.to] } + services.flatMap(\.spans).flatMap { [$0.from, $0.to] }
         let moments = times.compactMap(Instant.init(text:))
-        let time = Interval(from: moments.min() ?? page.window.start, to: moments.max() ?? page.window.end)
+        let time = TimeRange(from: moments.min() ?? page.window.start, to: moments.max() ?? page.window.end)
         let height = services.count > 40 ? 14.0 : 24.0
         let bottom = Self.top + Double(services.count) * height
         let axis = TimeAxis(interval: time, left: Self.label, right: Self.right, localTime: page.localTime)
@@ -64,7 +66,7 @@ package struct GanttChart {
             """
     }
 
-    private func bands(_ waves: [PeriodReport.Wave], _ axis: TimeAxis, _ bottom: Double) -> HTMLMarkup {
+    private func bands(_ waves: [AvailabilityReport.Wave], _ axis: TimeAxis, _ bottom: Double) -> HTMLMarkup {
         waves.enumerated().map { index, wave -> HTMLMarkup in
             guard index % 2 == 0, let from = Instant(text: wave.from), let to = Instant(text: wave.to) else {
                 return ""
@@ -76,7 +78,7 @@ package struct GanttChart {
     }
 
     private func row(
-        _ service: PeriodReport.NodeMaintenance,
+        _ service: AvailabilityReport.NodeMaintenance,
         y: Double,
         _ height: Double,
         _ axis: TimeAxis
@@ -97,7 +99,7 @@ package struct GanttChart {
 
     private var legend: HTMLMarkup {
         page.legend(
-            PeriodReport.PhaseSpan.MaintenancePhase.allCases.map {
+            AvailabilityReport.MaintenancePhaseInterval.MaintenancePhase.allCases.map {
                 ("<rect class=\"\($0.rawValue)\" width=\"18\" height=\"10\" rx=\"2\"/>", $0.rawValue)
             }
         )

@@ -6,22 +6,22 @@ package import Foundation
 package struct HTMLPageContext: Sendable {
     package let language: ReportLanguage
     let localTime: LocalTimeFormatter
-    let window: Interval
+    let window: TimeRange
 
     package init(
         _ language: ReportLanguage,
         zone: TimeZone = .gmt,
-        window: Interval = Interval(from: Instant(milliseconds: 0), to: Instant(milliseconds: 0))
+        window: TimeRange = TimeRange(from: Instant(milliseconds: 0), to: Instant(milliseconds: 0))
     ) {
         (self.language, localTime, self.window) = (language, LocalTimeFormatter(zone), window)
     }
 
-    init(_ report: PeriodReport, _ language: ReportLanguage) {
+    init(_ report: AvailabilityReport, _ language: ReportLanguage) {
         let start = Instant(text: report.period.from) ?? Instant(milliseconds: 0)
         self.init(
             language,
             zone: TimeZone(identifier: report.period.timeZone) ?? .gmt,
-            window: Interval(from: start, to: Instant(text: report.period.to) ?? start)
+            window: TimeRange(from: start, to: Instant(text: report.period.to) ?? start)
         )
     }
 

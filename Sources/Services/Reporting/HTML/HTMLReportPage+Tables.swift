@@ -68,8 +68,8 @@ extension HTMLReportPage {
 
     /// All outages of the period with their causes, the longest first.
     var outages: HTMLMarkup {
-        let all = report.workloads.enumerated().flatMap { place, workload in
-            workload.outages.enumerated().map { ("workloads.\(place).outages.\($0)", workload.workload, $1) }
+        let all = report.workloads.enumerated().flatMap { position, workload in
+            workload.outages.enumerated().map { ("workloads.\(position).outages.\($0)", workload.workload, $1) }
         }.sorted { ($1.2.seconds, $0.2.from) < ($0.2.seconds, $1.2.from) }
         if all.isEmpty { return "" }
         let rows = all.map { path, workload, outage -> HTMLMarkup in
@@ -85,7 +85,7 @@ extension HTMLReportPage {
         return "<h3>\(page.localize("All outages"))</h3>\(page.table("All outages", heads, left: 5, rows))"
     }
 
-    private func reason(_ outage: PeriodReport.Outage) -> HTMLMarkup {
+    private func reason(_ outage: AvailabilityReport.Outage) -> HTMLMarkup {
         if let cause = outage.cause {
             return
                 ": \(page.localize("… moved a pod from …", page.untranslated(cause.run), page.untranslated(cause.node)))"
@@ -97,11 +97,11 @@ extension HTMLReportPage {
     /// The runs and manual drains of the period.
     var runs: HTMLMarkup {
         if report.runs.isEmpty { return "<p>\(page.localize("No node was taken out of service."))</p>" }
-        let rows = report.runs.enumerated().map { place, run -> HTMLMarkup in
-            let path = "runs.\(place)"
+        let rows = report.runs.enumerated().map { position, run -> HTMLMarkup in
+            let path = "runs.\(position)"
             let notReady = [false, true].map { run.nodesNotReady?.summary(inMaintenance: $0).map(page.translate) }
             let outcome = [
-                run.reason.map(page.translate), run.skippedNodes.words, run.unfinishedNodesText,
+                run.reason.map(page.translate), run.skippedNodes.summaryText, run.unfinishedNodesText,
                 run.unprovenNodesText.map(page.translate),
             ]
             let remarks = (outcome + notReady).compactMap(\.self)

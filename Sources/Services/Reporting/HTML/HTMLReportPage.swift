@@ -4,7 +4,7 @@ import Support
 /// Renders a period's report as one HTML file: objectives, outages and their causes, maintenance work, and then the
 /// details.
 package struct HTMLReportPage {
-    let report: PeriodReport
+    let report: AvailabilityReport
     let page: HTMLPageContext
 
     /// The maximum number of readiness charts on the page, one per affected workload. If more than `maxCharts`
@@ -12,7 +12,7 @@ package struct HTMLReportPage {
     /// charts.
     private static let (maxCharts, maxChartsWithOverview) = (12, 6)
 
-    package static func render(_ report: PeriodReport, language: ReportLanguage) -> String {
+    package static func render(_ report: AvailabilityReport, language: ReportLanguage) -> String {
         HTMLReportPage(report: report, page: HTMLPageContext(report, language)).text
     }
 
@@ -158,7 +158,7 @@ package struct HTMLReportPage {
     }
 
     /// Renders a run's Gantt chart, and a table of the maintenance phases of each node.
-    private func schedule(_ index: Int, _ run: PeriodReport.Run) -> HTMLMarkup {
+    private func schedule(_ index: Int, _ run: AvailabilityReport.Run) -> HTMLMarkup {
         let moved = run.maintenances.enumerated().filter { $0.element.outOfService > 0 }
         if moved.isEmpty { return "" }
         let (listed, omits) = page.limitEntries(moved) { $0.element.outOfService }

@@ -4,7 +4,7 @@ import Availability
 /// all rows share one time axis.
 struct OutageOverviewChart {
     /// The workloads that were down, or had fewer healthy pods than their PDB requires.
-    let workloads: [PeriodReport.Workload]
+    let workloads: [AvailabilityReport.Workload]
     let page: HTMLPageContext
 
     private static let maxRows = 400
@@ -14,7 +14,7 @@ struct OutageOverviewChart {
 
     private struct Row {
         var name: String
-        var segments: [ReadinessSegment]
+        var segments: [ReadinessInterval]
     }
 
     /// The chart as HTML. Empty if no workload was down or violated its PDB.
@@ -28,7 +28,7 @@ struct OutageOverviewChart {
         let times = rows.flatMap { $0.segments.map(\.interval) }
         guard let start = times.map(\.start).min(), let end = times.map(\.end).max() else { return "" }
         let axis = TimeAxis(
-            interval: Interval(from: start, to: end),
+            interval: TimeRange(from: start, to: end),
             left: Self.label,
             right: Self.right,
             localTime: page.localTime
@@ -70,7 +70,7 @@ struct OutageOverviewChart {
 extension HTMLPageContext {
     /// Renders a note that explains the pale parts of the chart, if there are any. In a pale part, a workload's health
     /// changed too often to draw each change.
-    func mergedIntervalsNote(_ workloads: some Sequence<PeriodReport.Workload>) -> HTMLMarkup {
+    func mergedIntervalsNote(_ workloads: some Sequence<AvailabilityReport.Workload>) -> HTMLMarkup {
         let isCoarse = workloads.contains {
             $0.readinessSegments(until: window.end).contains { $0.isIntermittent && $0.isDegraded }
         }

@@ -3,7 +3,7 @@ import ClusterModel
 
 /// A chart of a workload's healthy pods over time, with a line for the minimum that its PDB requires.
 struct ReadinessChart {
-    let workload: PeriodReport.Workload
+    let workload: AvailabilityReport.Workload
     /// The path of the workload's figures in the report's JSON.
     let path: String
     let page: HTMLPageContext
@@ -48,11 +48,14 @@ struct ReadinessChart {
     }
 
     /// Returns the interval from shortly before the first degraded segment to shortly after the last.
-    private func degradedInterval(_ pieces: [ReadinessSegment]) -> Interval? {
+    private func degradedInterval(_ pieces: [ReadinessInterval]) -> TimeRange? {
         let bad = pieces.filter(\.isDegraded)
         guard let first = bad.first?.interval.start, let last = bad.last?.interval.end else { return nil }
         let margin = max(.seconds(15), last.since(first) / 8)
-        return Interval(from: max(page.window.start, first + (.zero - margin)), to: min(page.window.end, last + margin))
+        return TimeRange(
+            from: max(page.window.start, first + (.zero - margin)),
+            to: min(page.window.end, last + margin)
+        )
     }
 
     private func y(_ count: Int, _ maxCount: Int) -> Double {
@@ -70,7 +73,7 @@ struct ReadinessChart {
 
     /// Draws one segment: grey if unobserved, red if the workload was down, otherwise as high as the number of healthy
     /// pods.
-    private func block(_ piece: ReadinessSegment, _ axis: TimeAxis, _ maxCount: Int) -> HTMLMarkup {
+    private func block(_ piece: ReadinessInterval, _ axis: TimeAxis, _ maxCount: Int) -> HTMLMarkup {
         let x = axis.x(piece.interval.start)
         let width = max(piece.isDegraded ? 3 : 1, axis.x(piece.interval.end) - x)
         let top = piece.isDown ? Self.top : piece.healthy.map { y($0, maxCount) } ?? Self.top
@@ -89,7 +92,7 @@ struct ReadinessChart {
     }
 
     /// Draws a step line, with gaps where a value is nil.
-    private func line(_ values: [(Interval, Int?)], _ style: String, _ axis: TimeAxis, _ maxCount: Int) -> HTMLMarkup {
+    private func line(_ values: [(TimeRange, Int?)], _ style: String, _ axis: TimeAxis, _ maxCount: Int) -> HTMLMarkup {
         var path = ""
         var drawing = false
         for (interval, value) in values {

@@ -3,7 +3,7 @@ import ClusterModel
 
 /// The time axis of a chart. Maps instants to x coordinates, and chooses the ticks.
 struct TimeAxis {
-    let interval: Interval
+    let interval: TimeRange
     let left: Double
     let right: Double
     let localTime: LocalTimeFormatter

@@ -1,4 +1,4 @@
-extension KoreanFindings {
+extension KoreanFindingTranslations {
     /// The Korean texts of findings about playbooks and the machines of the nodes.
     static let machines: [String: String] = [
         "1 check": "검사 1개", "… checks": "검사 $1개", "1 requirement": "요구 사항 1개", "… requirements": "요구 사항 $1개",

@@ -6,7 +6,7 @@ package enum ReportLanguage: String, Hashable, Sendable, CaseIterable {
 
     /// Translates a fixed text of a page from the English in the source code.
     package func localize(_ english: String) -> String {
-        self == .en ? english : KoreanPageTexts.translations[english] ?? translate(english)
+        self == .en ? english : KoreanHTMLTranslations.translations[english] ?? translate(english)
     }
 
     /// Translates a message, and keeps its names and numbers unchanged.
@@ -18,7 +18,9 @@ package enum ReportLanguage: String, Hashable, Sendable, CaseIterable {
     }
 
     private func translation(of message: LocalizableMessage) -> String? {
-        self == .en ? nil : KoreanPageTexts.translations[message.id] ?? KoreanFindings.translations[message.id]
+        self == .en
+            ? nil
+            : KoreanHTMLTranslations.translations[message.id] ?? KoreanFindingTranslations.translations[message.id]
     }
 
     /// Returns the IDs of the message and its nested messages that have no translation. Names and commands are ignored.
@@ -32,7 +34,7 @@ package enum ReportLanguage: String, Hashable, Sendable, CaseIterable {
 
     private func text(_ part: LocalizableMessage.InterpolatedArgument) -> String {
         switch part {
-        case .name(let name): KoreanPageTexts.duration(name) ?? KoreanPageTexts.terms[name] ?? name
+        case .name(let name): KoreanHTMLTranslations.duration(name) ?? KoreanHTMLTranslations.terms[name] ?? name
         case .message(let message): text(message)
         case .command(let command): "\(command)"
         }
@@ -41,7 +43,7 @@ package enum ReportLanguage: String, Hashable, Sendable, CaseIterable {
     /// Translates a text, and fills each `…` with one of `parts`. The translation refers to them as `$1`, `$2` and so
     /// on.
     func localize(_ english: String, _ parts: [HTMLMarkup]) -> HTMLMarkup {
-        guard self == .ko, let korean = KoreanPageTexts.translations[english] else {
+        guard self == .ko, let korean = KoreanHTMLTranslations.translations[english] else {
             let pieces = english.split(separator: "…", omittingEmptySubsequences: false).map {
                 "\(String($0))" as HTMLMarkup
             }
@@ -54,6 +56,6 @@ package enum ReportLanguage: String, Hashable, Sendable, CaseIterable {
 
     /// Translates a text that a run or a tool has produced, if a translation is known.
     package func translate(_ text: String) -> String {
-        self == .en ? text : KoreanPhrases.translation(of: text) ?? text
+        self == .en ? text : KoreanProgressTranslations.translation(of: text) ?? text
     }
 }

@@ -10,12 +10,12 @@ extension AvailabilityHistory {
     /// report's period is longer, evaluates that whole period instead. Nil if the objective is outside the report's
     /// scope.
     func objective(
-        _ named: NamedObjective,
+        _ named: WorkloadSLO,
         about focus: ReportScope,
-        in period: Interval
-    ) -> PeriodReport.Objective? {
+        in period: TimeRange
+    ) -> AvailabilityReport.SLOResult? {
         let end = period.end
-        let window = Interval(from: min(period.start, end + (.zero - named.objective.window)), to: end)
+        let window = TimeRange(from: min(period.start, end + (.zero - named.objective.window)), to: end)
         let matching = knownWorkloads.filter { named.matches($0) && hasRecords($0, in: window) }
         switch focus {
         case .everything: break
@@ -24,7 +24,7 @@ extension AvailabilityHistory {
         }
         let (tally, time) = total(of: matching, in: window)
         let counted = ErrorBudget(named.objective, tally, over: time)
-        return PeriodReport.Objective(
+        return AvailabilityReport.SLOResult(
             workload: named.name,
             workloads: matching.map { "\($0.namespace)/\($0.name)" },
             target: named.objective.availability,
@@ -33,9 +33,17 @@ extension AvailabilityHistory {
             to: end.description,
             plannedCounts: named.objective.countsPlanned,
             availability: named.objective.countsPlanned ? tally.availability : tally.availabilityWithoutPlanned,
-            counted: PeriodReport.ErrorBudgetUsage(named.objective, tally, over: time),
-            withPlanned: PeriodReport.ErrorBudgetUsage(named.objective.counting(planned: true), tally, over: time),
-            withoutPlanned: PeriodReport.ErrorBudgetUsage(named.objective.counting(planned: false), tally, over: time),
+            counted: AvailabilityReport.ErrorBudgetUsage(named.objective, tally, over: time),
+            withPlanned: AvailabilityReport.ErrorBudgetUsage(
+                named.objective.counting(planned: true),
+                tally,
+                over: time
+            ),
+            withoutPlanned: AvailabilityReport.ErrorBudgetUsage(
+                named.objective.counting(planned: false),
+                tally,
+                over: time
+            ),
             secondsUnobserved: tally.unobserved.seconds,
             coverage: tally.coverage,
             burnRates: burnRates(named.objective, of: matching, at: end),
@@ -47,7 +55,7 @@ extension AvailabilityHistory {
     /// True if the objective was met, and nil if too little was observed. An overspent error budget always gives false.
     private static func isMet(
         _ budget: ErrorBudget,
-        _ objective: AvailabilityObjective,
+        _ objective: AvailabilitySLO,
         _ tally: AvailabilityTotals
     ) -> Bool? {
         let availability = objective.countsPlanned ? tally.availability : tally.availabilityWithoutPlanned
@@ -60,10 +68,10 @@ extension AvailabilityHistory {
     }
 
     private func spending(
-        _ objective: AvailabilityObjective,
+        _ objective: AvailabilitySLO,
         of workloads: [WorkloadID],
-        in window: Interval
-    ) -> [PeriodReport.OutageErrorBudgetCost] {
+        in window: TimeRange
+    ) -> [AvailabilityReport.ErrorBudgetCost] {
         let outages = workloads.flatMap { id in
             let planned = objective.countsPlanned ? [] : maintenance(of: id)
             return self.workloads[id]?.unplannedOutages(in: window, maintenance: planned) ?? []
@@ -71,7 +79,7 @@ extension AvailabilityHistory {
         var spent = Duration.zero
         return outages.map { outage in
             spent += outage.down
-            return PeriodReport.OutageErrorBudgetCost(
+            return AvailabilityReport.ErrorBudgetCost(
                 from: outage.start.description,
                 to: outage.end.description,
                 secondsSpent: spent.seconds
@@ -80,21 +88,22 @@ extension AvailabilityHistory {
     }
 
     private func burnRates(
-        _ objective: AvailabilityObjective,
+        _ objective: AvailabilitySLO,
         of workloads: [WorkloadID],
         at end: Instant
-    ) -> [PeriodReport.BurnRate] {
+    ) -> [AvailabilityReport.BurnRate] {
         let windows = Self.burnWindows.filter { $0 < objective.window } + [objective.window]
         return windows.compactMap { length in
-            let window = Interval(from: end + (.zero - length), to: end)
+            let window = TimeRange(from: end + (.zero - length), to: end)
             let (tally, time) = total(of: workloads, in: window)
             guard let share = ErrorBudget(objective, tally, over: time).spentShare else { return nil }
-            return PeriodReport.BurnRate(seconds: length.seconds, rate: share)
+            return AvailabilityReport.BurnRate(seconds: length.seconds, rate: share)
         }
     }
 
     /// Sums the availability figures of the workloads, and the time for which they existed in the window.
-    private func total(of workloads: [WorkloadID], in window: Interval) -> (tally: AvailabilityTotals, time: Duration) {
+    private func total(of workloads: [WorkloadID], in window: TimeRange) -> (tally: AvailabilityTotals, time: Duration)
+    {
         var (tally, time) = (AvailabilityTotals(), Duration.zero)
         for id in workloads {
             tally = tally + self.tally(of: id, in: window)
@@ -106,16 +115,16 @@ extension AvailabilityHistory {
     }
 }
 
-extension AvailabilityObjective {
-    fileprivate func counting(planned: Bool) -> AvailabilityObjective {
+extension AvailabilitySLO {
+    fileprivate func counting(planned: Bool) -> AvailabilitySLO {
         var other = self
         other.countsPlanned = planned
         return other
     }
 }
 
-extension PeriodReport.ErrorBudgetUsage {
-    fileprivate init(_ objective: AvailabilityObjective, _ tally: AvailabilityTotals, over time: Duration) {
+extension AvailabilityReport.ErrorBudgetUsage {
+    fileprivate init(_ objective: AvailabilitySLO, _ tally: AvailabilityTotals, over time: Duration) {
         let budget = ErrorBudget(objective, tally, over: time)
         self.init(
             availability: objective.countsPlanned ? tally.availability : tally.availabilityWithoutPlanned,

@@ -3,13 +3,13 @@ package import ClusterModel
 import Foundation
 
 /// An availability objective, together with the selector for its workloads.
-package struct NamedObjective: Sendable {
+package struct WorkloadSLO: Sendable {
     /// The name as written in the settings.
     package var name: String
-    package var objective: AvailabilityObjective
+    package var objective: AvailabilitySLO
     package var matches: @Sendable (WorkloadID) -> Bool
 
-    package init(name: String, objective: AvailabilityObjective, matches: @escaping @Sendable (WorkloadID) -> Bool) {
+    package init(name: String, objective: AvailabilitySLO, matches: @escaping @Sendable (WorkloadID) -> Bool) {
         self.name = name
         self.objective = objective
         self.matches = matches
@@ -17,7 +17,7 @@ package struct NamedObjective: Sendable {
 }
 
 /// The customer and contract for which a report is made.
-package struct ReportCustomerAndContract: Hashable, Sendable {
+package struct CustomerContractInfo: Hashable, Sendable {
     package var customer: String?
     package var contract: String?
 
@@ -40,13 +40,17 @@ extension AvailabilityHistory {
         on period: ReportPeriod,
         after previous: ReportPeriod?,
         about focus: ReportScope = .everything,
-        objectives: [NamedObjective] = []
-    ) -> PeriodReport {
+        objectives: [WorkloadSLO] = []
+    ) -> AvailabilityReport {
         var report = report(on: period, about: focus, objectives: objectives)
         let before = previous.map { self.report(on: $0, about: focus) }
         report.previous = before.flatMap { before in
             before.totals.secondsObserved > 0
-                ? PeriodReport.PreviousPeriod(period: before.period, totals: before.totals, changes: before.changes)
+                ? AvailabilityReport.PreviousPeriod(
+                    period: before.period,
+                    totals: before.totals,
+                    changes: before.changes
+                )
                 : nil
         }
         return report
@@ -56,9 +60,9 @@ extension AvailabilityHistory {
     package func report(
         on period: ReportPeriod,
         about focus: ReportScope = .everything,
-        objectives: [NamedObjective] = []
-    ) -> PeriodReport {
-        let window = Interval(
+        objectives: [WorkloadSLO] = []
+    ) -> AvailabilityReport {
+        let window = TimeRange(
             from: period.interval.start,
             to: max(period.interval.start, min(period.interval.end, now))
         )
@@ -66,12 +70,12 @@ extension AvailabilityHistory {
         let seen = probes(in: window, about: focus)
         let nodes = chosenNodes(focus).compactMap { node($0, in: window) }
         let parts = focus.isNode ? nodes.map { tally(ofNode: $0.node, in: window) } : tallies.map(\.tally)
-        return PeriodReport(
+        return AvailabilityReport(
             cluster: cluster,
             customer: recipient.customer,
             contract: recipient.contract,
-            period: PeriodReport.Period(period, window),
-            totals: PeriodReport.AvailabilityStatistics(parts.reduce(AvailabilityTotals(), +)),
+            period: AvailabilityReport.Period(period, window),
+            totals: AvailabilityReport.AvailabilityStatistics(parts.reduce(AvailabilityTotals(), +)),
             changes: changes(maintainedNodes(nodes, in: window, about: focus)),
             observation: observation(in: window),
             missingRuns: missingRuns > 0 ? missingRuns : nil,
@@ -86,7 +90,7 @@ extension AvailabilityHistory {
         )
     }
 
-    private func chosenWorkloads(_ focus: ReportScope, in window: Interval) -> [WorkloadID] {
+    private func chosenWorkloads(_ focus: ReportScope, in window: TimeRange) -> [WorkloadID] {
         switch focus {
         case .everything: knownWorkloads.filter { hasRecords($0, in: window) }
         case .workloads(let matches): knownWorkloads.filter { matches($0) && hasRecords($0, in: window) }
@@ -102,7 +106,7 @@ extension AvailabilityHistory {
         }
     }
 
-    private func sorted(_ workloads: [PeriodReport.Workload]) -> [PeriodReport.Workload] {
+    private func sorted(_ workloads: [AvailabilityReport.Workload]) -> [AvailabilityReport.Workload] {
         workloads.enumerated().sorted { left, right in
             (-left.element.figures.secondsDown, -left.element.figures.secondsBelowBudget, left.offset)
                 < (-right.element.figures.secondsDown, -right.element.figures.secondsBelowBudget, right.offset)
@@ -112,43 +116,43 @@ extension AvailabilityHistory {
     /// Returns the nodes that are included in the report's count of node maintenances. A report on selected workloads
     /// has no table of nodes, but its count still includes all nodes.
     private func maintainedNodes(
-        _ listed: [PeriodReport.Node],
-        in window: Interval,
+        _ listed: [AvailabilityReport.Node],
+        in window: TimeRange,
         about focus: ReportScope
-    ) -> [PeriodReport.Node] {
+    ) -> [AvailabilityReport.Node] {
         if case .workloads = focus { knownNodes.compactMap { node($0, in: window) } } else { listed }
     }
 
-    private func changes(_ nodes: [PeriodReport.Node]) -> PeriodReport.MaintenanceCounts {
+    private func changes(_ nodes: [AvailabilityReport.Node]) -> AvailabilityReport.MaintenanceCounts {
         let maintenanceCount = nodes.reduce(0) { $0 + $1.maintenanceCount }
         let failed = nodes.reduce(0) { $0 + $1.failed }
-        return PeriodReport.MaintenanceCounts(
+        return AvailabilityReport.MaintenanceCounts(
             maintenances: maintenanceCount,
             failed: failed,
             failureRate: maintenanceCount > 0 ? Double(failed) / Double(maintenanceCount) : nil
         )
     }
 
-    private func observation(in window: Interval) -> PeriodReport.MonitoringCoverage {
+    private func observation(in window: TimeRange) -> AvailabilityReport.MonitoringCoverage {
         let seen = observedIntervals.compactMap { $0.intersection(window) }
-        var gaps: [Interval] = []
+        var gaps: [TimeRange] = []
         var end = window.start
         for span in seen {
-            gaps.append(Interval(from: end, to: span.start))
+            gaps.append(TimeRange(from: end, to: span.start))
             end = span.end
         }
-        gaps.append(Interval(from: end, to: window.end))
+        gaps.append(TimeRange(from: end, to: window.end))
         gaps.removeAll(where: \.isEmpty)
-        return PeriodReport.MonitoringCoverage(
+        return AvailabilityReport.MonitoringCoverage(
             secondsObserved: seen.duration.seconds,
             secondsUnobserved: gaps.duration.seconds,
-            gaps: gaps.map { PeriodReport.MonitoringGap(from: $0.start.description, to: $0.end.description) }
+            gaps: gaps.map { AvailabilityReport.MonitoringGap(from: $0.start.description, to: $0.end.description) }
         )
     }
 }
 
-extension PeriodReport.Period {
-    init(_ period: ReportPeriod, _ window: Interval) {
+extension AvailabilityReport.Period {
+    init(_ period: ReportPeriod, _ window: TimeRange) {
         self.init(
             name: period.name,
             from: window.start.description,

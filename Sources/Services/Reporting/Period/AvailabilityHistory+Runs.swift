@@ -4,7 +4,7 @@ import Rollout
 
 /// The runs and playbook steps of a period.
 extension AvailabilityHistory {
-    func runs(in window: Interval, about focus: ReportScope) -> [PeriodReport.Run] {
+    func runs(in window: TimeRange, about focus: ReportScope) -> [AvailabilityReport.Run] {
         let owners = PodOwnerResolver(knownWorkloads)
         return listedRuns(in: window).compactMap { account in
             let timelines = account.nodeTimelines.filter { focus.includes(node: $0.name) }
@@ -12,7 +12,7 @@ extension AvailabilityHistory {
         }
     }
 
-    func steps(in window: Interval, about focus: ReportScope) -> [PeriodReport.StepStatistics] {
+    func steps(in window: TimeRange, about focus: ReportScope) -> [AvailabilityReport.StepStatistics] {
         let times = listedRuns(in: window).flatMap {
             $0.nodeTimelines.filter { focus.includes(node: $0.name) }.flatMap(\.stepTimes)
         }
@@ -20,14 +20,14 @@ extension AvailabilityHistory {
         return Dictionary(grouping: times, by: \.report.name).sorted { $0.key < $1.key }.map(Self.step)
     }
 
-    private static func step(_ name: String, _ times: [NodeTimeline.StepTiming]) -> PeriodReport.StepStatistics {
+    private static func step(_ name: String, _ times: [NodeTimeline.StepTiming]) -> AvailabilityReport.StepStatistics {
         let lengths = times.map(\.interval.duration).sorted()
-        return PeriodReport.StepStatistics(
+        return AvailabilityReport.StepStatistics(
             name: name,
             count: times.count,
             failed: times.count { $0.report.outcome == .failed },
             retries: times.reduce(0) { $0 + max(0, $1.report.attempts - 1) },
-            secondsMean: (OutageMeanTimes.mean(lengths) ?? .zero).seconds,
+            secondsMean: (ReliabilityMetrics.mean(lengths) ?? .zero).seconds,
             secondsMedian: lengths[(lengths.count - 1) / 2].seconds,
             secondsLongest: lengths[lengths.count - 1].seconds
         )

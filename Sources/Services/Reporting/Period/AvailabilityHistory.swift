@@ -26,24 +26,24 @@ package struct AvailabilityHistory: Sendable {
         }
 
         /// Returns the interval from the run's start to its end, or to `now` if it is still running.
-        package func interval(now: Instant) -> Interval {
+        package func interval(now: Instant) -> TimeRange {
             RunTimeSpan(of: run, events: events, samples: samples, now: now, isActive: isActive).interval
         }
 
         /// Returns the run's interval. For a manual drain, the interval lasts until the uncordon, because a person
         /// works on the node until then.
-        package func maintenanceInterval(now: Instant) -> Interval {
+        package func maintenanceInterval(now: Instant) -> TimeRange {
             let interval = interval(now: now)
             if !isManualDrain { return interval }
             let back = events.last { if case .uncordoned = $0.event { true } else { false } }?.at
-            return Interval(from: interval.start, to: max(interval.end, back ?? now))
+            return TimeRange(from: interval.start, to: max(interval.end, back ?? now))
         }
     }
 
     let cluster: String
     let now: Instant
     /// The customer and contract to name in reports.
-    package var recipient = ReportCustomerAndContract()
+    package var recipient = CustomerContractInfo()
     /// The number of runs that were removed from the journal.
     package var missingRuns = 0
     /// The ID of the only run that a report lists. Nil lists every run of the period.
@@ -51,15 +51,15 @@ package struct AvailabilityHistory: Sendable {
     /// All recorded runs, the earliest first.
     let runs: [AnalyzedRun]
     /// The intervals in which runs had any node out of service, slightly extended because clocks may differ.
-    private let outOfServiceIntervals: [Interval]
+    private let outOfServiceIntervals: [TimeRange]
     /// The intervals in which a node with an API server or an etcd member was out of service.
-    let controlPlaneMaintenance: [Interval]
+    let controlPlaneMaintenance: [TimeRange]
     /// The out-of-service periods of each node, by node name.
     private let outOfServiceByNode: [String: [NodeCordonPeriod]]
     /// For each workload, the intervals in which runs disrupted the workload by evicting its pods.
     let disruptions: VoluntaryDisruptions
     /// The intervals in which a run or `evenkeel watch` observed the cluster.
-    let observedIntervals: [Interval]
+    let observedIntervals: [TimeRange]
 
     private(set) var workloads: [WorkloadID: HealthTimeline] = [:]
     private(set) var budgets: [BudgetID: HealthTimeline] = [:]
@@ -69,13 +69,13 @@ package struct AvailabilityHistory: Sendable {
     private let nodeLosses: [(at: Instant, node: String)]
     let zones: [String: String]
     /// The measurements of the external probes, sorted by workload and probe name.
-    let probes: [ProbeRecord]
+    let probes: [ProbeMeasurements]
 
     /// - Parameter now: the time up to which unfinished intervals are counted.
     package init(
         cluster: String,
         watch: RecordedClusterHealth = RecordedClusterHealth(),
-        probes: [ProbeRecord] = [],
+        probes: [ProbeMeasurements] = [],
         runs: [RunEntry],
         now: Instant
     ) {
@@ -142,7 +142,7 @@ package struct AvailabilityHistory: Sendable {
     /// Returns the intervals in which an outage of the workload counts as planned. Usually, these intervals follow the
     /// evictions of the workload's pods. DaemonSet pods are never evicted, so for a DaemonSet the maintenance of any
     /// node is used.
-    func maintenance(of workload: WorkloadID) -> [Interval] {
+    func maintenance(of workload: WorkloadID) -> [TimeRange] {
         workload.kind == "DaemonSet" ? outOfServiceIntervals : disruptions.intervals(workload)
     }
 
@@ -157,7 +157,7 @@ package struct AvailabilityHistory: Sendable {
 
     /// Returns the workloads whose outages may cross the start or the end of the window. Records outside the window are
     /// needed to know how long these outages lasted.
-    package func crossingOutages(of window: Interval) -> (start: Set<WorkloadID>, end: Set<WorkloadID>) {
+    package func crossingOutages(of window: TimeRange) -> (start: Set<WorkloadID>, end: Set<WorkloadID>) {
         var (start, end): (Set<WorkloadID>, Set<WorkloadID>) = ([], [])
         for (id, timeline) in workloads {
             let outages = timeline.outages(in: window)
@@ -181,7 +181,7 @@ package struct AvailabilityHistory: Sendable {
 
     /// Returns the runs that a report on the window lists. This includes a run that crashed at once and has no
     /// duration.
-    func listedRuns(in window: Interval) -> [AnalyzedRun] {
+    func listedRuns(in window: TimeRange) -> [AnalyzedRun] {
         if let onlyRun { return runs.filter { $0.run.id == onlyRun } }
         return runs.filter { !$0.isCordonOnly }.filter {
             $0.window.interval.intersection(window) != nil || window.containsInstant($0.window.interval.start)
@@ -189,7 +189,7 @@ package struct AvailabilityHistory: Sendable {
     }
 
     /// Returns the workload's availability figures for the part of the window in which it existed.
-    func tally(of id: WorkloadID, in window: Interval) -> AvailabilityTotals {
+    func tally(of id: WorkloadID, in window: TimeRange) -> AvailabilityTotals {
         AvailabilityTotals(
             own: workloads[id],
             budgets: budgetsByWorkload[id, default: []].compactMap { budgets[$0] },
@@ -200,13 +200,13 @@ package struct AvailabilityHistory: Sendable {
     }
 
     /// Returns the part of the window in which the workload may have existed. Nil for a kind without a replica count.
-    func presence(of id: WorkloadID, in window: Interval) -> Interval? {
+    func presence(of id: WorkloadID, in window: TimeRange) -> TimeRange? {
         workloads[id]?.presence(in: window, observed: observedIntervals)
     }
 
     /// True if the workload has records from before the end of `window`. False if the workload was scaled to zero
     /// during all of `window`.
-    func hasRecords(_ id: WorkloadID, in window: Interval) -> Bool {
+    func hasRecords(_ id: WorkloadID, in window: TimeRange) -> Bool {
         if let own = workloads[id], !own.isWanted(in: window) { return false }
         let timelines =
             budgetsByWorkload[id, default: []].compactMap { budgets[$0] } + (workloads[id].map { [$0] } ?? [])
@@ -243,7 +243,7 @@ struct AnalyzedRun: Sendable {
     private(set) var workloads: [WorkloadID: HealthTimeline] = [:]
     private(set) var budgets: [BudgetID: HealthTimeline] = [:]
     private(set) var selections: [BudgetID: Set<WorkloadID>] = [:]
-    private(set) var observedIntervals: [Interval] = []
+    private(set) var observedIntervals: [TimeRange] = []
 
     init(_ entry: AvailabilityHistory.RunEntry, now: Instant) {
         run = entry.run
@@ -266,9 +266,9 @@ struct AnalyzedRun: Sendable {
 
     /// The out-of-service intervals of nodes that ran an API server or an etcd member as a static pod. Other static
     /// pods do not count.
-    fileprivate var controlPlaneMaintenance: [Interval] {
+    fileprivate var controlPlaneMaintenance: [TimeRange] {
         let nodes = events.compactMap { entry -> String? in
-            guard case .measured(let node, let fitness) = entry.event else { return nil }
+            guard case .readinessRecorded(let node, let fitness) = entry.event else { return nil }
             let pods = fitness.staticPods.map { Pod(id: $0, node: node, isMirror: true) }
             return pods.contains { !ControlPlane.Components(of: $0).isEmpty } ? node : nil
         }
@@ -283,12 +283,12 @@ struct AnalyzedRun: Sendable {
     var isCordonOnly: Bool { isManualDrain && events.isCordonOnly }
 
     /// Returns the intervals in which the run or the manual drain had the selected nodes out of service.
-    func outOfServiceIntervals(of isIncluded: (String) -> Bool = { _ in true }) -> [Interval] {
+    func outOfServiceIntervals(of isIncluded: (String) -> Bool = { _ in true }) -> [TimeRange] {
         let all = nodeTimelines.filter { isIncluded($0.name) }.flatMap { $0.outOfServicePeriods.map(\.interval) }
         return isManualDrain ? all : all.compactMap { $0.intersection(window.interval) }
     }
 
-    private mutating func addSamples(_ samples: [RunHealthSample], of subject: RunHealthSample.Subject) {
+    private mutating func addSamples(_ samples: [RunHealthSample], of subject: RunHealthSample.MonitoredObject) {
         let timeline = window.timeline(samples)
         observedIntervals += timeline.observed(in: window.interval)
         switch subject {

@@ -3,10 +3,10 @@ import ClusterModel
 
 /// A period in which a node was out of service: from its cordon to its uncordon, by Evenkeel or by any other actor.
 struct NodeCordonPeriod {
-    var interval: Interval
+    var interval: TimeRange
     /// The part of the period in which the run or a person worked on the node. A run may end and leave the node
     /// cordoned. If the node fails after that, the downtime counts as unplanned.
-    private(set) var maintenanceInterval: Interval
+    private(set) var maintenanceInterval: TimeRange
     /// True if Evenkeel drained the node, in a run or in a manual drain.
     var isMaintenance: Bool
     /// The node failed in the run.
@@ -34,7 +34,9 @@ struct NodeCordonPeriod {
         for (node, seen) in schedulable {
             let known = all[node, default: []].map(\.interval)
             guard let first = seen.steps.first?.at else { continue }
-            let cordons = seen.outages(in: Interval(from: first, to: now)).map { Interval(from: $0.start, to: $0.end) }
+            let cordons = seen.outages(in: TimeRange(from: first, to: now)).map {
+                TimeRange(from: $0.start, to: $0.end)
+            }
             // Skip a cordon that `evenkeel watch` saw if it begins within a period that a run or a manual drain has
             // recorded. Both records describe the same cordon, even if `evenkeel watch` saw the uncordon later.
             all[node, default: []] += cordons.filter { cordon in !known.contains { $0.containsStart(of: cordon) } }.map
@@ -45,7 +47,7 @@ struct NodeCordonPeriod {
         return all
     }
 
-    private init(interval: Interval, isMaintenance: Bool, failed: Bool) {
+    private init(interval: TimeRange, isMaintenance: Bool, failed: Bool) {
         (self.interval, maintenanceInterval, self.isMaintenance, self.failed) = (
             interval, interval, isMaintenance, failed
         )
@@ -80,8 +82,8 @@ struct NodeCordonPeriod {
     }
 }
 
-extension Interval {
-    fileprivate func containsStart(of other: Interval) -> Bool {
+extension TimeRange {
+    fileprivate func containsStart(of other: TimeRange) -> Bool {
         start + (.zero - VoluntaryDisruptions.clockTolerance) <= other.start && other.start < end
     }
 }

@@ -1,6 +1,6 @@
 /// The columns of the report's tables of workloads, nodes, steps and probes, for the terminal and the HTML page.
 enum ReportColumns {
-    static var workloads: [ReportColumn<PeriodReport.Workload>] {
+    static var workloads: [ReportColumn<AvailabilityReport.Workload>] {
         [
             .name("WORKLOAD", "Workload") { $0.workload }, .word("KIND", "Kind") { $0.kind },
             .figure("DOWN", "Down", at: "figures.secondsDown", alarm: .bad) { .duration($0.figures.secondsDown) },
@@ -17,7 +17,7 @@ enum ReportColumns {
         ]
     }
 
-    static var nodes: [ReportColumn<PeriodReport.Node>] {
+    static var nodes: [ReportColumn<AvailabilityReport.Node>] {
         [
             .name("NODE", "Node") { $0.node }, .word("ZONE", "Zone") { $0.zone ?? "" },
             .figure("OUT", "Out of service", at: "secondsOutOfService") { .duration($0.secondsOutOfService) },
@@ -31,7 +31,7 @@ enum ReportColumns {
     }
 
     /// The columns for the maintenance phases of each node of a run.
-    static func maintenances(of run: PeriodReport.Run) -> [ReportColumn<PeriodReport.NodeMaintenance>] {
+    static func maintenances(of run: AvailabilityReport.Run) -> [ReportColumn<AvailabilityReport.NodeMaintenance>] {
         [
             .name("NODE", "Node") { $0.node },
             .word("STATE", "State", isExtra: false) { run.nodeStateLabel(for: $0) },
@@ -46,7 +46,7 @@ enum ReportColumns {
         ]
     }
 
-    static var steps: [ReportColumn<PeriodReport.StepStatistics>] {
+    static var steps: [ReportColumn<AvailabilityReport.StepStatistics>] {
         [
             .name("STEP", "Step") { $0.name }, .figure("TIMES", "Times", at: "count") { .count($0.count) },
             .figure("FAILED", "Failed", at: "failed", alarm: .bad) { .count($0.failed) },
@@ -58,12 +58,12 @@ enum ReportColumns {
     }
 
     /// The columns for the availability of the cluster's API.
-    static var api: [ReportColumn<PeriodReport.Probe>] {
+    static var api: [ReportColumn<AvailabilityReport.Probe>] {
         [.name("", "Control plane") { _ in "API" }] + commonProbeColumns
     }
 
     /// The availability columns that all probe tables share.
-    private static var commonProbeColumns: [ReportColumn<PeriodReport.Probe>] {
+    private static var commonProbeColumns: [ReportColumn<AvailabilityReport.Probe>] {
         [
             .figure("AVAILABLE", "Availability", at: "figures.availability") { .percent($0.figures.availability) },
             .figure("SEEN", "Observed", at: "figures.coverage", isExtra: true) { .coverage($0.figures.coverage ?? 0) },
@@ -73,7 +73,7 @@ enum ReportColumns {
     }
 
     /// The columns for the external probes of workloads.
-    static var probes: [ReportColumn<PeriodReport.Probe>] {
+    static var probes: [ReportColumn<AvailabilityReport.Probe>] {
         [.name("PROBED", "Workload") { $0.workload }, probe] + commonProbeColumns + [
             .figure("AT MOST", "At most", at: "secondsDownAtMost", isExtra: true) { .duration($0.secondsDownAtMost) },
             .figure("BY READY PODS", "By ready pods", at: "secondsDownByReadiness", isExtra: true) {
@@ -92,7 +92,7 @@ enum ReportColumns {
     }
 
     /// The column with the probe's name. The HTML page also shows the probe's source and interval.
-    private static var probe: ReportColumn<PeriodReport.Probe> {
+    private static var probe: ReportColumn<AvailabilityReport.Probe> {
         ReportColumn(
             title: .left("PROBE", mayShrink: true),
             cell: { .init($0.name, .dim) },

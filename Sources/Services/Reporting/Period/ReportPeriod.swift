@@ -4,12 +4,12 @@ package import Foundation
 
 /// The period that a report covers, with the time zone that defines its days and months.
 package struct ReportPeriod: Hashable, Sendable {
-    package var interval: Interval
+    package var interval: TimeRange
     /// The period's name: `2026-10`, `last 30 d`, or a run ID.
     package var name: String
     package var zone: TimeZone
 
-    package init(_ interval: Interval, name: String, zone: TimeZone) {
+    package init(_ interval: TimeRange, name: String, zone: TimeZone) {
         self.interval = interval
         self.name = name
         self.zone = zone
@@ -25,7 +25,7 @@ package struct ReportPeriod: Hashable, Sendable {
         guard let start = Self.midnight(year, month, 1, zone), let end = Self.midnight(next.0, next.1, 1, zone) else {
             return nil
         }
-        self.init(Interval(from: start, to: end), name: text, zone: zone)
+        self.init(TimeRange(from: start, to: end), name: text, zone: zone)
     }
 
     /// The previous month, or the previous period of the same length.
@@ -38,7 +38,7 @@ package struct ReportPeriod: Hashable, Sendable {
             if let previous = ReportPeriod(month: text, zone: zone) { return previous }
         }
         let start = interval.start + (.zero - interval.duration)
-        return ReportPeriod(Interval(from: start, to: interval.start), name: "before \(name)", zone: zone)
+        return ReportPeriod(TimeRange(from: start, to: interval.start), name: "before \(name)", zone: zone)
     }
 
     /// Parses `2026-10-01` (midnight in `zone`), `2026-10-01T09:30` (in `zone`), or RFC 3339 in UTC.

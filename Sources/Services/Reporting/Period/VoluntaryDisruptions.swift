@@ -6,8 +6,8 @@ import Rollout
 /// interval counts as planned. For example, if a workload had no pod on the drained node, its outage during the drain
 /// is unplanned.
 package struct VoluntaryDisruptions {
-    private var times: [WorkloadID: [Interval]] = [:]
-    private var causes: [WorkloadID: [(time: Interval, cause: PeriodReport.OutageCause)]] = [:]
+    private var times: [WorkloadID: [TimeRange]] = [:]
+    private var causes: [WorkloadID: [(time: TimeRange, cause: AvailabilityReport.OutageCause)]] = [:]
 
     /// The margin for comparing the times of health samples with the times of a run's events. Both are written
     /// independently, so a sample may be slightly earlier than the eviction that caused it.
@@ -33,15 +33,15 @@ package struct VoluntaryDisruptions {
     }
 
     /// Returns the interval in which a run may affect workloads, with a margin for slow probes.
-    package static func impactInterval(of run: Interval) -> Interval {
-        Interval(from: run.start + (.zero - clockTolerance * 2), to: run.end + recoveryTimeout * 2)
+    package static func impactInterval(of run: TimeRange) -> TimeRange {
+        TimeRange(from: run.start + (.zero - clockTolerance * 2), to: run.end + recoveryTimeout * 2)
     }
 
-    func intervals(_ workload: WorkloadID) -> [Interval] { times[workload, default: []] }
+    func intervals(_ workload: WorkloadID) -> [TimeRange] { times[workload, default: []] }
 
     /// Returns the run and node whose eviction disrupted the workload at `moment`. If there were several, returns the
     /// latest.
-    func cause(of workload: WorkloadID, at moment: Instant) -> PeriodReport.OutageCause? {
+    func cause(of workload: WorkloadID, at moment: Instant) -> AvailabilityReport.OutageCause? {
         causes[workload, default: []].filter { $0.time.containsInstant(moment) }.max { $0.time.start < $1.time.start }?
             .cause
     }
@@ -49,7 +49,7 @@ package struct VoluntaryDisruptions {
     /// Returns the interval in which one eviction disrupted the workload. The interval ends when as many pods are
     /// healthy as before the eviction. It ends at the latest `recoveryTimeout` after the run's work on the node. Nil if
     /// the workload was already down.
-    private static func time(of move: RecordedEviction, _ seen: HealthTimeline) -> Interval? {
+    private static func time(of move: RecordedEviction, _ seen: HealthTimeline) -> TimeRange? {
         let start = move.at + (.zero - clockTolerance)
         let before = seen.maxHealthy(from: start, through: move.at)
         if before == 0 { return nil }
@@ -58,7 +58,7 @@ package struct VoluntaryDisruptions {
         // pod has ended, so the drop can come late.
         let loss = seen.loss(of: before, since: start, by: move.at, to: move.goneAt + clockTolerance)
         let end = seen.next(healthy: before, from: loss ?? move.goneAt + clockTolerance) ?? limit
-        return Interval(from: start, to: min(end, limit))
+        return TimeRange(from: start, to: min(end, limit))
     }
 }
 
@@ -70,7 +70,7 @@ private struct RecordedEviction {
     var goneAt: Instant
     /// When the run's work on the pod's node ended or was interrupted.
     var workedUntil: Instant
-    var cause: PeriodReport.OutageCause
+    var cause: AvailabilityReport.OutageCause
 }
 
 extension AnalyzedRun {
@@ -91,12 +91,12 @@ extension AnalyzedRun {
                         at: entry.at,
                         goneAt: gone[uid] ?? entry.at,
                         workedUntil: workedUntil,
-                        cause: PeriodReport.OutageCause(run: run.id, node: node)
+                        cause: AvailabilityReport.OutageCause(run: run.id, node: node)
                     )
                 )
             case .podGone(_, _, let uid): gone[uid] = entry.at
             case .retired where isManualDrain: break
-            case .uncordoned(let node), .left(let node, _), .skipped(let node, _, _), .retired(let node),
+            case .uncordoned(let node), .leftCordoned(let node, _), .skipped(let node, _, _), .retired(let node),
                 .deleted(let node):
                 returns[node] = entry.at
             // After a manual drain, the work on the node lasts until the node is uncordoned.
@@ -104,7 +104,7 @@ extension AnalyzedRun {
             case .halted, .finished, .aborted: (end, returns) = (entry.at, [:])
             // A new process continues the run here. So the work of the previous process ended at the time of the
             // previous event.
-            case .takenUp, .resumed: (end, returns) = (events[max(index - 1, 0)].at, [:])
+            case .sessionStarted, .resumed: (end, returns) = (events[max(index - 1, 0)].at, [:])
             default: break
             }
         }
@@ -143,7 +143,7 @@ extension AnalyzedRun {
                 at: request.at,
                 goneAt: end,
                 workedUntil: min(max(end, workEnds[request.pod] ?? end), end + VoluntaryDisruptions.recoveryTimeout),
-                cause: PeriodReport.OutageCause(run: run.id, node: request.node)
+                cause: AvailabilityReport.OutageCause(run: run.id, node: request.node)
             )
         }
     }
@@ -171,14 +171,14 @@ extension HealthTimeline {
 
     /// Returns the observed timeline entries that are valid between `start` and `end`. This method is called for
     /// thousands of pods, so it must not scan the whole timeline.
-    private func observedSteps(from start: Instant, through end: Instant) -> [Step] {
+    private func observedSteps(from start: Instant, through end: Instant) -> [DataPoint] {
         let next = indexOfStep(after: start)
         let first = Array(steps[max(next - 1, 0)..<next])
         return (first + steps[next...].prefix(while: { $0.at <= end })).filter(\.observed)
     }
 }
 
-extension HealthTimeline.Step {
+extension HealthTimeline.DataPoint {
     /// True if `count` pods, or all desired pods, were observed to be healthy.
     fileprivate func hasHealthyPods(_ count: Int?) -> Bool { observed && healthy >= min(count ?? wanted, wanted) }
 }

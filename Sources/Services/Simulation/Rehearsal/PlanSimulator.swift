@@ -56,7 +56,7 @@ package struct PlanSimulator: Sendable {
         _ number: Int,
         until lastWave: Int? = nil
     ) -> (night: SimulatedRun, record: SimulatedRunBackend.JournalContents) {
-        let random = KeyedRandom(seed: seed &+ UInt64(number) &* 0x1_0000_0001)
+        let random = KeyedRandomGenerator(seed: seed &+ UInt64(number) &* 0x1_0000_0001)
         return simulate(SimulationScenario(input, conditions, random), number, until: lastWave)
     }
 
@@ -89,7 +89,7 @@ package struct PlanSimulator: Sendable {
 package struct NodeFailureAnalysis: Sendable {
     /// An outage of a workload that a simulated node failure caused. Without the failure, the plan would not cause this
     /// outage.
-    package struct CausedOutage: Hashable, Sendable, Encodable {
+    package struct WorkloadOutage: Hashable, Sendable, Encodable {
         package var workload: String
         /// The node that failed in the simulation. `after` is the last node that the run had cordoned before the
         /// failure.
@@ -104,7 +104,7 @@ package struct NodeFailureAnalysis: Sendable {
     /// The number of simulated node failures after which the run stops and waits for the user.
     package var halted = 0
     /// For each workload, the longest outage that any simulated node failure caused. The longest outage comes first.
-    package var causedOutages: [CausedOutage] = []
+    package var causedOutages: [WorkloadOutage] = []
     /// The number of simulated node failures that caused an outage of a workload which otherwise stays up.
     package var casesWithOutage = 0
 }
@@ -116,7 +116,7 @@ extension PlanSimulator {
         let faultless = SimulationScenario(
             input,
             SimulationParameters(times: conditions.times, rates: .none),
-            KeyedRandom(seed: seed)
+            KeyedRandomGenerator(seed: seed)
         )
         let (usual, record) = simulate(faultless, 0)
         let stages: [(node: String, at: Double)] = record.events.compactMap { entry in
@@ -129,7 +129,7 @@ extension PlanSimulator {
         let chosen = stride(from: 0, to: all.count, by: step).map { all[$0] }
         progress.begin("letting nodes fail one by one", of: chosen.count)
         let usuallyDown = Set(usual.outages.map(\.workload))
-        let nights = await withTaskGroup(of: (Int, SimulatedRun).self) { group in
+        let simulatedRuns = await withTaskGroup(of: (Int, SimulatedRun).self) { group in
             for (index, entry) in chosen.enumerated() {
                 group.addTask {
                     var times = faultless
@@ -140,16 +140,18 @@ extension PlanSimulator {
             return await group.reduce(into: [Int: SimulatedRun]()) { $0[$1.0] = $1.1 }
         }
         var sweep = NodeFailureAnalysis(cases: chosen.count, possible: all.count)
-        var worst: [String: NodeFailureAnalysis.CausedOutage] = [:]
+        var worst: [String: NodeFailureAnalysis.WorkloadOutage] = [:]
         for (index, entry) in chosen.enumerated() {
-            guard let night = nights[index] else { continue }
-            if night.end != .done { sweep.halted += 1 }
+            guard let simulatedRun = simulatedRuns[index] else { continue }
+            if simulatedRun.end != .done { sweep.halted += 1 }
             let name = cluster.nodes[entry.node].name
             // Ignore workloads with a single pod, which go down whenever their node fails.
-            let harmed = night.outages.filter { !usuallyDown.contains($0.workload) && !hasSinglePod($0.workload) }
+            let harmed = simulatedRun.outages.filter {
+                !usuallyDown.contains($0.workload) && !hasSinglePod($0.workload)
+            }
             if !harmed.isEmpty { sweep.casesWithOutage += 1 }
             for outage in harmed where outage.seconds > worst[outage.workload]?.seconds ?? 0 {
-                worst[outage.workload] = NodeFailureAnalysis.CausedOutage(
+                worst[outage.workload] = NodeFailureAnalysis.WorkloadOutage(
                     workload: outage.workload,
                     node: name,
                     after: entry.stage.node,

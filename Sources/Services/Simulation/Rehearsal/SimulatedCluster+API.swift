@@ -5,7 +5,7 @@ extension SimulatedCluster {
     package mutating func cordon(node name: String, owner: String) -> CordonOutcome {
         guard let node = input.node(name), !isDeleted(node) else { return .gone }
         if nodes.isCordoned[node] {
-            return nodes.owners[node] == owner ? .alreadyOurs : .foreign(owner: nodes.owners[node])
+            return nodes.owners[node] == owner ? .alreadyOurs : .cordonedByOther(owner: nodes.owners[node])
         }
         cordon(node, owner: owner)
         return .cordoned
@@ -16,7 +16,7 @@ extension SimulatedCluster {
         guard let node = input.node(name) else { return .nothingToDo }
         if nodes.isCordoned[node], nodes.owners[node] != owner {
             recordNodeReturn()
-            return .foreign(owner: nodes.owners[node])
+            return .cordonedByOther(owner: nodes.owners[node])
         }
         uncordon(node)
         return .uncordoned
@@ -24,7 +24,7 @@ extension SimulatedCluster {
 
     package mutating func evict(uid: String) -> EvictionOutcome {
         guard let number = pod(uid) else { return .gone }
-        return evict(number) ? .admitted : .budgetSpent(message: "its budget is spent")
+        return evict(number) ? .admitted : .blockedByBudget(message: "its budget is spent")
     }
 
     /// Deletes a pod regardless of its PDB. A run does so only if the user has allowed it with a waiver (an accepted

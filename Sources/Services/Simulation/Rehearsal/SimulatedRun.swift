@@ -33,7 +33,7 @@ package struct SimulatedRun: Sendable {
     /// The seconds until the last node was back. Nil if the run did not finish.
     package var duration: Double? { end == .done ? returnTimes.last ?? 0 : nil }
 
-    init(_ number: Int, _ fleet: SimulatedCluster, _ end: RunConclusion?, isDoneForNow: Bool) {
+    init(_ number: Int, _ simulatedCluster: SimulatedCluster, _ end: RunConclusion?, isDoneForNow: Bool) {
         self.number = number
         self.end =
             switch end {
@@ -42,12 +42,12 @@ package struct SimulatedRun: Sendable {
             case .halted(let reason): .halted(reason: reason)
             case .aborted, nil: .stuck
             }
-        brokenNodeCount = fleet.broken.count
-        returnTimes = fleet.returns.map { $0.since(SimulatedCluster.start) / .seconds(1) }
-        outages = fleet.allOutages.map { workload, times in
+        brokenNodeCount = simulatedCluster.broken.count
+        returnTimes = simulatedCluster.returns.map { $0.since(SimulatedCluster.start) / .seconds(1) }
+        outages = simulatedCluster.allOutages.map { workload, times in
             let lengths = times.map { $0.upperBound.since($0.lowerBound) / .seconds(1) }
             return WorkloadDowntime(
-                workload: fleet.input.names[workload],
+                workload: simulatedCluster.input.names[workload],
                 longest: lengths.max() ?? 0,
                 seconds: lengths.reduce(0, +)
             )

@@ -28,13 +28,13 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
     private let isKilled = Mutex(false)
 
     private init(
-        _ fleet: SimulatedCluster,
+        _ simulatedCluster: SimulatedCluster,
         _ plan: Plan,
         on executor: VirtualTimeExecutor,
         after earlier: SimulatedRunBackend? = nil
     ) {
-        input = fleet.input
-        state = Mutex(fleet)
+        input = simulatedCluster.input
+        state = Mutex(simulatedCluster)
         self.executor = executor
         record = Mutex(earlier?.record.withLock(\.self) ?? JournalContents(run: Self.start))
         maintenanceCounts = Mutex(earlier?.maintenanceCounts.withLock(\.self) ?? [:])
@@ -67,7 +67,7 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
         expecting expected: ExpectedDurations = ExpectedDurations(),
         until lastWave: Int? = nil,
         sharing proofs: WaveValidationCache? = nil,
-        on fleet: SimulatedCluster
+        on simulatedCluster: SimulatedCluster
     ) -> (fleet: SimulatedCluster, end: RunConclusion?, record: JournalContents) {
         let stage = VirtualTimeExecutor(at: SimulatedCluster.start)
         func play(_ ports: SimulatedRunBackend, until end: Instant? = nil) -> RunConclusion? {
@@ -75,18 +75,21 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
             let result = stage.run(
                 { try await run.run() },
                 until: end,
-                pass: { ports.pass(to: $0) },
+                onAdvance: { ports.advanceCluster(to: $0) },
                 stop: { ports.isKilled.withLock { $0 = true } }
             )
             return try? result?.get()
         }
-        var ports = SimulatedRunBackend(fleet, plan, on: stage)
-        let killedInterval = fleet.times.killedInterval.map {
+        var ports = SimulatedRunBackend(simulatedCluster, plan, on: stage)
+        let killedInterval = simulatedCluster.times.killedInterval.map {
             SimulatedCluster.instant($0.lowerBound)...SimulatedCluster.instant($0.upperBound)
         }
         var end = play(ports, until: killedInterval?.lowerBound)
         if end == nil, let killedInterval, stage.now >= killedInterval.lowerBound {
-            _ = stage.run({ try await stage.sleep(until: killedInterval.upperBound) }, pass: { ports.pass(to: $0) })
+            _ = stage.run(
+                { try await stage.sleep(until: killedInterval.upperBound) },
+                onAdvance: { ports.advanceCluster(to: $0) }
+            )
             ports = SimulatedRunBackend(ports.state.withLock(\.self), plan, on: stage, after: ports)
             end = play(ports)
         }
@@ -122,7 +125,7 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
             let target = NodeSSHTarget(node: name, ssh: NodeSSHAddress(host: name, port: 22, user: "root"))
             return (
                 name,
-                NodePlaybookJob(target: target, steps: [PlaybookStep(name: "service", run: "true")], variables: [:])
+                NodePlaybookTask(target: target, steps: [PlaybookStep(name: "service", run: "true")], variables: [:])
             )
         }
         let run = record.withLock(\.run)
@@ -153,7 +156,7 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
         )
     }
 
-    private func pass(to instant: Instant) -> Instant? {
+    private func advanceCluster(to instant: Instant) -> Instant? {
         let next = state.withLock { $0.advance(to: instant) }
         publishChanges()
         return next
@@ -165,9 +168,9 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
     }
 
     private func mutateCluster<Value: Sendable>(_ body: (inout SimulatedCluster) -> Value) -> Value {
-        let value = state.withLock { fleet in
-            _ = fleet.advance(to: executor.now)
-            return body(&fleet)
+        let value = state.withLock { simulatedCluster in
+            _ = simulatedCluster.advance(to: executor.now)
+            return body(&simulatedCluster)
         }
         publishChanges()
         return value
@@ -229,7 +232,7 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
         if let number = input.node(node) { mutateCluster { $0.setSteeringTaint(number, false) } }
     }
 
-    package func acquireLease(holder: String, duration: Duration) async throws -> LeaseOutcome {
+    package func acquireLease(holder: String, duration: Duration) async throws -> LeaseAcquisitionResult {
         try await awaitServer()
         return .held
     }
@@ -244,7 +247,7 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
         script: String,
         on node: NodeSSHTarget,
         variables: [String: String]
-    ) async throws -> StepReport { StepReport(name: "needed", outcome: .done) }
+    ) async throws -> PlaybookStepResult { PlaybookStepResult(name: "needed", outcome: .done) }
 
     package func perform(
         _ step: PlaybookStep,
@@ -252,12 +255,15 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
         variables: [String: String],
         rebootTimeout: Duration,
         rebootedFrom: String?,
-        pass: StepGuard
-    ) async throws -> StepReport {
-        guard let node = input.node(target.node) else { return StepReport(name: step.name, outcome: .done) }
-        let (end, failure) = mutateCluster { fleet in
-            fleet.beginNodeBoundOutages(node)
-            return (fleet.moment(after: fleet.times.maintenance[node]), fleet.times.maintenanceFailures[node])
+        stepGuard: StepGuard
+    ) async throws -> PlaybookStepResult {
+        guard let node = input.node(target.node) else { return PlaybookStepResult(name: step.name, outcome: .done) }
+        let (end, failure) = mutateCluster { simulatedCluster in
+            simulatedCluster.beginNodeBoundOutages(node)
+            return (
+                simulatedCluster.moment(after: simulatedCluster.times.maintenance[node]),
+                simulatedCluster.times.maintenanceFailures[node]
+            )
         }
         try await executor.sleep(until: end)
         if failure == .neverReturns { try await executor.sleep(until: executor.now + rebootTimeout) }
@@ -265,17 +271,17 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
         let (isDead, isUpdateBad) = state.withLock { ($0.isDead(node), $0.times.isUpdateBad) }
         if isDead || failure != nil {
             let why = failure == .stepFails && !isDead ? "exit status 1" : "the machine does not answer"
-            return StepReport(name: step.name, outcome: .failed, failure: why)
+            return PlaybookStepResult(name: step.name, outcome: .failed, failure: why)
         }
-        let count = maintenanceCounts.withLock { served in
-            served[target.node, default: 0] += 1
-            return served[target.node, default: 1]
+        let count = maintenanceCounts.withLock { counts in
+            counts[target.node, default: 0] += 1
+            return counts[target.node, default: 1]
         }
         mutateCluster { isUpdateBad ? $0.markBroken(node) : $0.endNodeBoundOutages(node) }
         if let steps = versions[target.node] {
             mutateCluster { $0.upgrade(node, to: steps[min(count, steps.count) - 1]) }
         }
-        return StepReport(name: step.name, outcome: .done)
+        return PlaybookStepResult(name: step.name, outcome: .done)
     }
 
     // MARK: Journal

@@ -83,10 +83,10 @@ package struct SimulationHTMLRenderer {
     }
 
     private var worstRun: HTMLMarkup {
-        let night = worst.night
+        let simulatedRun = worst.night
         let end: HTMLMarkup =
-            switch night.end {
-            case .done: page.localize("All nodes are back after ….", length(night.duration))
+            switch simulatedRun.end {
+            case .done: page.localize("All nodes are back after ….", length(simulatedRun.duration))
             case .halted(let reason): page.localize("The run stops and waits for you: …", "\(page.translate(reason))")
             case .stuck: "\(page.localize("The run waits without end."))"
             }
@@ -101,7 +101,7 @@ package struct SimulationHTMLRenderer {
             .first
         return """
             <p>\(end)</p>\(run.map { GanttChart(run: $0, page: page).markup } ?? "")\
-            <p class="soft small" translate="no">\(textReport.command) --show-run \(night.number)</p>
+            <p class="soft small" translate="no">\(textReport.command) --show-run \(simulatedRun.number)</p>
             """
     }
 

@@ -25,7 +25,7 @@ package struct SimulationInput: Sendable {
     /// For each distinct set of node constraints, such as a node selector and tolerations: whether each node satisfies
     /// the set. Capacity and other pods are ignored.
     private(set) var masks: [[Bool]] = []
-    private(set) var neighbours = SchedulingRelevantPodsIndex()
+    private(set) var neighbours = RelatedPodIndex()
     /// The number of pods of each workload. Indexed by workload.
     package private(set) var replicas: [Int] = []
     /// The `NAMESPACE/NAME` of each workload. Indexed by workload.
@@ -59,12 +59,12 @@ package struct SimulationInput: Sendable {
         let resources = resources
         capacity = cluster.nodes.map { Self.amounts($0.allocatable, resources) }
         var workloads: [String: Int] = [:]
-        var masksByRules: [PodNodeConstraints: Int] = [:]
+        var masksByRules: [PodPlacementConstraints: Int] = [:]
         let images = ImageRequirementsFinder(cluster)
         // Count all pods that each PDB selects. This includes DaemonSet pods, although they are never evicted.
         var selected = Array(repeating: 0, count: cluster.budgets.count)
-        let places = zip(Self.budgets(in: cluster), cluster.templateNumbers)
-        for (pod, (selecting, row)) in zip(cluster.pods, places) where !pod.isFinished {
+        let budgetsAndTemplates = zip(Self.budgets(in: cluster), cluster.templateNumbers)
+        for (pod, (selecting, row)) in zip(cluster.pods, budgetsAndTemplates) where !pod.isFinished {
             guard let node = pod.node.flatMap({ nodeNumbers[$0] }) else { continue }
             for budget in selecting { selected[budget] += 1 }
             let needs = Self.amounts(pod.requests, resources)
@@ -78,7 +78,7 @@ package struct SimulationInput: Sendable {
             if number == replicas.count { addWorkload(of: pod) }
             workloads[name] = number
             replicas[number] += 1
-            let rules = PodNodeConstraints(of: pod, needing: images.requirements(of: pod), in: cluster)
+            let rules = PodPlacementConstraints(of: pod, needing: images.requirements(of: pod), in: cluster)
             if masksByRules[rules] == nil {
                 masksByRules[rules] = masks.count
                 masks.append(cluster.nodes.map(rules.admit))
@@ -128,21 +128,21 @@ package struct SimulationInput: Sendable {
         replicas[replicas.count - 1] = 1
     }
 
-    private static func amounts(_ amounts: Resources, _ extended: [String]) -> [Double] {
+    private static func amounts(_ amounts: ResourceAmounts, _ extended: [String]) -> [Double] {
         [Double(amounts.cpu), Double(amounts.memory), Double(amounts.pods)]
             + extended.map { Double(amounts.extended[$0, default: 0]) }
     }
 }
 
 /// The constraints on the nodes on which a pod may run, ignoring capacity and other pods.
-private struct PodNodeConstraints: Hashable {
-    private var requirements: PodNodeRequirements
+private struct PodPlacementConstraints: Hashable {
+    private var requirements: SchedulingRequirements
     /// The only node on which the pod may run, if it is bound to one.
     private var requiredNode: String?
 
     init(of pod: Pod, needing images: ImageRequirements, in cluster: Cluster) {
         let volumes = pod.claims.isEmpty ? [] : cluster.volumes(of: pod)
-        requirements = PodNodeRequirements(of: pod, images: images, volumes: volumes)
+        requirements = SchedulingRequirements(of: pod, images: images, volumes: volumes)
         requiredNode = pod.drainBehavior == .leavesWithNode ? pod.node : nil
     }
 

@@ -119,7 +119,7 @@ extension FaultRates {
 
 /// Random numbers that depend only on the seed and on what they are drawn for, not on earlier draws. So when different
 /// plans are simulated, the same random events happen in each.
-struct KeyedRandom {
+struct KeyedRandomGenerator {
     let seed: UInt64
 
     enum RandomPurpose: UInt64 {
@@ -156,9 +156,9 @@ struct KeyedRandom {
 
 extension SimulationScenario {
     /// Draws the random values of one simulated run.
-    init(_ input: SimulationInput, _ conditions: SimulationParameters, _ random: KeyedRandom) {
+    init(_ input: SimulationInput, _ conditions: SimulationParameters, _ random: KeyedRandomGenerator) {
         let (times, rates, nodes) = (conditions.times, conditions.rates, input.cluster.nodes)
-        func service(_ node: Int, _ subject: KeyedRandom.RandomPurpose) -> Double {
+        func service(_ node: Int, _ subject: KeyedRandomGenerator.RandomPurpose) -> Double {
             random.seconds(times.maintenanceByNode[nodes[node].name] ?? times.maintenance, subject, node)
         }
         // `times.round` is the time from an eviction until the replacement pod is Ready. Split it into the old pod's

@@ -52,10 +52,10 @@ package struct SimulationReport: Sendable, Encodable {
     /// The workloads that had downtime, the worst first.
     package var workloads: [AffectedWorkload]
     package var nodeFailures: NodeFailureSummary?
-    package var badUpdate: BadUpdateSimulationResult?
+    package var badUpdate: BrokenUpdateOutcome?
     /// The first waves of the plan that fit in the maintenance window. Set only if the window is too short for the
     /// whole plan.
-    package var fittingPrefix: WavesFittingMaintenanceWindow?
+    package var fittingPrefix: WavesWithinWindow?
     package var changes: [SuggestedChange] = []
 
     package struct NodeFailureSummary: Hashable, Sendable, Encodable {
@@ -63,7 +63,7 @@ package struct SimulationReport: Sendable, Encodable {
         package var possible: Int
         package var halted: Int
         package var casesWithOutage: Int
-        package var causedOutages: [NodeFailureAnalysis.CausedOutage]
+        package var causedOutages: [NodeFailureAnalysis.WorkloadOutage]
 
         init(_ sweep: NodeFailureAnalysis) {
             (cases, possible, halted) = (sweep.cases, sweep.possible, sweep.halted)
@@ -82,9 +82,9 @@ package struct SimulationReport: Sendable, Encodable {
         _ simulator: PlanSimulator,
         _ runs: [SimulatedRun],
         window: Double?,
-        fittingPrefix: WavesFittingMaintenanceWindow? = nil,
+        fittingPrefix: WavesWithinWindow? = nil,
         nodeFailures: NodeFailureAnalysis? = nil,
-        badUpdate: BadUpdateSimulationResult? = nil,
+        badUpdate: BrokenUpdateOutcome? = nil,
         remedies: [SimulatedPlanImprovement] = []
     ) {
         self.runs = runs.count
@@ -99,7 +99,7 @@ package struct SimulationReport: Sendable, Encodable {
         // which differ between runs with the same problem.
         let byReason = Dictionary(grouping: stopped) { $0.prefix { $0 != ":" } }
         reason = byReason.max { ($0.value.count, $1.key) < ($1.value.count, $0.key) }?.value.first
-        let done = runs.map { night in night.returnTimes.count { $0 <= window ?? .infinity } }.sorted()
+        let done = runs.map { simulatedRun in simulatedRun.returnTimes.count { $0 <= window ?? .infinity } }.sorted()
         nodesReliablyDone = done.isEmpty ? 0 : done[done.count / 20]
         workloads = Self.workloads(runs)
         (self.fittingPrefix, self.badUpdate) = (fittingPrefix, badUpdate)
@@ -114,30 +114,32 @@ package struct SimulationReport: Sendable, Encodable {
         }
     }
 
-    fileprivate static func fits(_ nights: [SimulatedRun], _ window: Double?) -> Double {
-        let fitting = nights.count { night in night.duration.map { $0 <= window ?? .infinity } ?? false }
-        return Double(fitting) / Double(max(nights.count, 1))
+    fileprivate static func fits(_ simulatedRuns: [SimulatedRun], _ window: Double?) -> Double {
+        let fitting = simulatedRuns.count { simulatedRun in
+            simulatedRun.duration.map { $0 <= window ?? .infinity } ?? false
+        }
+        return Double(fitting) / Double(max(simulatedRuns.count, 1))
     }
 
-    fileprivate static func durationPercentile(_ nights: [SimulatedRun], _ share: Double) -> Double? {
-        let lengths = nights.compactMap(\.duration).sorted()
+    fileprivate static func durationPercentile(_ simulatedRuns: [SimulatedRun], _ share: Double) -> Double? {
+        let lengths = simulatedRuns.compactMap(\.duration).sorted()
         return lengths.isEmpty ? nil : lengths[min(lengths.count - 1, Int(Double(lengths.count) * share))]
     }
 
-    private static func workloads(_ nights: [SimulatedRun]) -> [AffectedWorkload] {
+    private static func workloads(_ simulatedRuns: [SimulatedRun]) -> [AffectedWorkload] {
         var found: [String: (count: Int, worst: Double, night: Int)] = [:]
-        for night in nights {
-            for outage in night.outages where outage.seconds >= 1 {
-                var entry = found[outage.workload] ?? (0, 0, night.number)
+        for simulatedRun in simulatedRuns {
+            for outage in simulatedRun.outages where outage.seconds >= 1 {
+                var entry = found[outage.workload] ?? (0, 0, simulatedRun.number)
                 entry.count += 1
-                if outage.seconds > entry.worst { (entry.worst, entry.night) = (outage.seconds, night.number) }
+                if outage.seconds > entry.worst { (entry.worst, entry.night) = (outage.seconds, simulatedRun.number) }
                 found[outage.workload] = entry
             }
         }
         return found.map { name, entry in
             AffectedWorkload(
                 workload: name,
-                share: Double(entry.count) / Double(nights.count),
+                share: Double(entry.count) / Double(simulatedRuns.count),
                 worst: entry.worst,
                 worstRun: entry.night
             )
@@ -160,12 +162,12 @@ package struct SimulationReport: Sendable, Encodable {
 }
 
 extension SimulationReport.SuggestedChange {
-    fileprivate init(_ change: String, _ nights: [SimulatedRun], _ window: Double?) {
+    fileprivate init(_ change: String, _ simulatedRuns: [SimulatedRun], _ window: Double?) {
         self.init(
             change: change,
-            finishRate: SimulationReport.fits(nights, window),
-            median: SimulationReport.durationPercentile(nights, 0.5),
-            p90: SimulationReport.durationPercentile(nights, 0.9)
+            finishRate: SimulationReport.fits(simulatedRuns, window),
+            median: SimulationReport.durationPercentile(simulatedRuns, 0.5),
+            p90: SimulationReport.durationPercentile(simulatedRuns, 0.9)
         )
     }
 

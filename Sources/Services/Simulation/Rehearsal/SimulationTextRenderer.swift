@@ -145,9 +145,9 @@ package struct SimulationTextRenderer {
     }
 
     private var footer: [String] {
-        let night = report.workloads.first?.worstRun ?? 1
+        let runNumber = report.workloads.first?.worstRun ?? 1
         return wrap("This is a simulation. \(assumptions)")
-            + ["See one run:  \(command) --show-run \(night)"]
+            + ["See one run:  \(command) --show-run \(runNumber)"]
     }
 
     // MARK: Words

@@ -77,7 +77,7 @@ package final class VirtualTimeExecutor: TaskExecutor, WallClock {
     package func run<Value: Sendable>(
         _ body: @escaping @Sendable () async throws -> Value,
         until end: Instant? = nil,
-        pass: (Instant) -> Instant?,
+        onAdvance: (Instant) -> Instant?,
         stop: () -> Void = {}
     ) -> Result<Value, any Error>? {
         let box = MutexBox<Result<Value, any Error>?>(nil)
@@ -87,7 +87,7 @@ package final class VirtualTimeExecutor: TaskExecutor, WallClock {
         while true {
             runJobs()
             if let result = box.get() { return result }
-            guard advance(pass, until: end) else {
+            guard advance(onAdvance, until: end) else {
                 stop()
                 task.cancel()
                 runJobs()
@@ -121,20 +121,20 @@ package final class VirtualTimeExecutor: TaskExecutor, WallClock {
     }
 
     /// Advances to the next timer or simulation event. Returns false if there is none before `end`.
-    private func advance(_ pass: (Instant) -> Instant?, until end: Instant?) -> Bool {
+    private func advance(_ onAdvance: (Instant) -> Instant?, until end: Instant?) -> Bool {
         let alarm = state.withLock { state in
             while let last = state.timers.last, state.sleepers[last.order] == nil { state.timers.removeLast() }
             return state.timers.last
         }
         let now = now
-        let world = pass(now)
+        let world = onAdvance(now)
         guard let due = [alarm?.due, world].compactMap({ $0 }).min() else { return false }
         if let end, due >= end {
             state.withLock { $0.now = max($0.now, end) }
             return false
         }
         state.withLock { $0.now = max($0.now, due) }
-        _ = pass(self.now)
+        _ = onAdvance(self.now)
         let awake = state.withLock { state in
             var ready: [Int] = []
             while let last = state.timers.last, last.due <= state.now {

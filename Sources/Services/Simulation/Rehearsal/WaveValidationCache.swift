@@ -55,7 +55,7 @@ package final class WaveValidationCache: Sendable {
             return verdict
         }
 
-        func earlyStarts(for request: EarlyNodeStartValidationInput, in cluster: Cluster) -> [EarlyStart] {
+        func earlyStarts(for request: EarlyStartInput, in cluster: Cluster) -> [EarlyStart] {
             let key = key(cluster) { $0.combine(request) }
             if let known = cache.earlyStarts.withLock({ $0[key] }) { return known }
             let guests = validator.earlyStarts(for: request, in: cluster)

@@ -78,7 +78,7 @@ package struct InterPodFilters {
         _ neighbours: [ScheduledPod],
         _ nodes: some Sequence<Node>
     ) -> Set<String> {
-        let eligible = PodNodeRequirements(of: rule, in: pod)
+        let eligible = SchedulingRequirements(of: rule, in: pod)
         var counts: [String: Int] = [:]
         for node in nodes where eligible.areMet(by: node) { counts[node.labels[rule.topologyKey] ?? ""] = 0 }
         for (other, node) in neighbours

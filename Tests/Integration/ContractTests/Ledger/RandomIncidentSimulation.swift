@@ -53,9 +53,9 @@ struct RandomIncidentSimulation {
     func watched() async throws -> RecordedClusterHealth {
         let folder = FileManager.default.temporaryDirectory.appending(path: "evenkeel-night-\(UUID().uuidString)")
         defer { try? FileManager.default.removeItem(at: folder) }
-        let file = try ObservationDatabase.open(path: folder.appending(path: "observations.sqlite").path)
+        let file = try HealthDatabase.open(path: folder.appending(path: "observations.sqlite").path)
         try await chronicle.watcher.save(to: file)
-        let watch = try await file.record(in: Interval(from: start, to: end))
+        let watch = try await file.record(in: TimeRange(from: start, to: end))
         try file.close()
         return watch
     }
@@ -91,7 +91,7 @@ struct RandomIncidentSimulation {
             createdAt: runStart,
             waves: virtualRun.waves,
             findings: [],
-            bounds: PlanCostLowerBounds(waves: 1, rounds: 1, evictions: 0)
+            bounds: MinimumPlanCost(waves: 1, rounds: 1, evictions: 0)
         )
     }
 
@@ -101,7 +101,7 @@ struct RandomIncidentSimulation {
         let length = end.since(start).milliseconds
         let from = dice.below(2) == 0 ? 0 : Int64(dice.below(Int(length / 2)))
         let to = dice.below(2) == 0 ? length : length / 2 + Int64(dice.below(Int(length / 2)))
-        let interval = Interval(from: start + .milliseconds(from), to: start + .milliseconds(to))
+        let interval = TimeRange(from: start + .milliseconds(from), to: start + .milliseconds(to))
         return ReportPeriod(interval, name: "that night", zone: .gmt)
     }
 

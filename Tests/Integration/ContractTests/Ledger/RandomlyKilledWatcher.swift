@@ -8,8 +8,8 @@ import TestSupport
 /// A simulated health watcher that is killed and restarted at random, without a real process.
 struct RandomlyKilledWatcher {
     private struct ObservedSpan {
-        var seen: Interval
-        var changes: [WatchedHealthSample]
+        var seen: TimeRange
+        var changes: [HealthObservation]
     }
 
     private static let beat = Duration.seconds(5)
@@ -17,13 +17,13 @@ struct RandomlyKilledWatcher {
     private var state: HealthRecordingState?
     private var spans: [ObservedSpan] = []
     /// The last saved observation of each subject, which a restarted watcher reads.
-    private var written: [WatchedHealthSample.Subject: WatchedHealthSample] = [:]
+    private var written: [HealthObservation.MonitoredObject: HealthObservation] = [:]
     private var random: SplitMix
 
     init(seed: UInt64) { random = SplitMix(seed: ~seed) }
 
     /// The periods that the watcher has saved as observed.
-    var watchPeriods: [Interval] { spans.map(\.seen) }
+    var watchPeriods: [TimeRange] { spans.map(\.seen) }
 
     mutating func observe(at cluster: Cluster, now: Instant) {
         beat(until: now)
@@ -34,7 +34,7 @@ struct RandomlyKilledWatcher {
         } else if spans.isEmpty || random.below(4) == 0 {
             state = HealthRecordingState(known: Array(written.values))
             state?.reset(to: cluster, now: now)
-            spans.append(ObservedSpan(seen: Interval(from: now, to: now), changes: []))
+            spans.append(ObservedSpan(seen: TimeRange(from: now, to: now), changes: []))
             write(at: now)
         }
     }
@@ -44,7 +44,7 @@ struct RandomlyKilledWatcher {
         write(at: now)
     }
 
-    func save(to file: ObservationDatabase) async throws {
+    func save(to file: HealthDatabase) async throws {
         for span in spans {
             let id = try await file.beginSpan(span.changes, at: span.seen.start)
             try await file.extendSpan(id, with: [], until: span.seen.end)

@@ -253,9 +253,10 @@ struct ReferenceCalculation {
         let node = events[place].event.node
         for (entry, next) in zip(events.dropFirst(place), events.dropFirst(place + 1)) {
             let word = next.event.enumCaseName
-            if ["takenUp", "resumed"].contains(word) { return entry.at.milliseconds }
+            if ["sessionStarted", "resumed"].contains(word) { return entry.at.milliseconds }
             let isBack =
-                ["uncordoned", "left", "skipped", "retired", "deleted"].contains(word) && next.event.node == node
+                ["uncordoned", "leftCordoned", "skipped", "retired", "deleted"].contains(word)
+                && next.event.node == node
             if isBack || ["halted", "finished", "aborted"].contains(word) { return next.at.milliseconds }
         }
         return events[events.count - 1].at.milliseconds

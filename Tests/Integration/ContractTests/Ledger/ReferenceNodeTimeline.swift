@@ -17,7 +17,7 @@ struct ReferenceNodeTimeline {
         var name: String
         var from: Int64
         var to: Int64
-        var report: StepReport
+        var report: PlaybookStepResult
     }
 
     private typealias IndexedEvent = (place: Int, at: Int64, event: RunEvent)
@@ -42,10 +42,10 @@ struct ReferenceNodeTimeline {
             Set(own.compactMap { if case .evictionAdmitted(_, _, let uid) = $0.event { uid } else { nil } }).count
         var rest = own[...]
         while let begin = rest.firstIndex(where: { $0.event.enumCaseName == "cordoned" }) {
-            let stop = rest[begin...].firstIndex { ["uncordoned", "foundOpen"].contains($0.event.enumCaseName) }
+            let stop = rest[begin...].firstIndex { ["uncordoned", "foundUncordoned"].contains($0.event.enumCaseName) }
             let inside = rest[begin..<(stop ?? rest.endIndex)]
             // If the run found the node already uncordoned, the period ends with the node's previous event.
-            let to = stop.map { own[own[$0].event.enumCaseName == "foundOpen" ? $0 - 1 : $0].at } ?? end
+            let to = stop.map { own[own[$0].event.enumCaseName == "foundUncordoned" ? $0 - 1 : $0].at } ?? end
             let back = stop == nil ? now : to
             let hasFailed = inside.contains { $0.event.enumCaseName == "nodeFailed" }
             cordonPeriods.append(CordonPeriod(from: rest[begin].at, to: to, back: back, hasFailed: hasFailed))
@@ -111,7 +111,7 @@ extension RunEvent {
         switch self {
         case .cordoned(let node), .drained(let node), .verified(let node), .uncordoned(let node),
             .stepFinished(let node, _, _), .nodeFailed(let node, _, _), .evictionAdmitted(let node, _, _),
-            .recovered(let node), .foundOpen(let node), .podGone(let node, _, _),
+            .recovered(let node), .foundUncordoned(let node), .podGone(let node, _, _),
             .evictionRefused(let node, _, _, _, _):
             node
         default: nil

@@ -12,9 +12,9 @@ struct ReportFiguresTests {
     private static let blocks = TestThoroughness.cases(2, of: 10)
     private static let count =
         VirtualTimeRunTests.environment("EVENKEEL_CAMPAIGNS") ?? UInt64(TestThoroughness.cases(6, of: 1000))
-    private static let objective = NamedObjective(
+    private static let objective = WorkloadSLO(
         name: "shop/*",
-        objective: AvailabilityObjective(availability: 0.9995, window: .seconds(1800)),
+        objective: AvailabilitySLO(availability: 0.9995, window: .seconds(1800)),
         matches: { $0.namespace == "shop" }
     )
 
@@ -62,9 +62,9 @@ struct ReportFiguresTests {
     private func text(_ value: Double?) -> String { value.map { "\($0)" } ?? "nothing" }
 }
 
-extension PeriodReport {
+extension AvailabilityReport {
     /// The report without its readiness charts, which have thousands of points and no figures to compare.
-    fileprivate var withoutCharts: PeriodReport {
+    fileprivate var withoutCharts: AvailabilityReport {
         var report = self
         for place in workloads.indices { report.workloads[place].readiness = nil }
         return report

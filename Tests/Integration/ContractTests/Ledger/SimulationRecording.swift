@@ -11,7 +11,7 @@ struct SimulationRecording {
     /// The health samples that the run recorded.
     private(set) var samples: [RunHealthSample] = []
     /// The periods in which the run watched the cluster.
-    private(set) var runWatchPeriods: [Interval] = []
+    private(set) var runWatchPeriods: [TimeRange] = []
     private(set) var watcher: RandomlyKilledWatcher
 
     private var meter = HealthSampler()
@@ -43,7 +43,7 @@ struct SimulationRecording {
     mutating func finish(at now: Instant) { watcher.finish(at: now) }
 
     private mutating func endWatchPeriod(at now: Instant) {
-        if let since = runWatchStart { runWatchPeriods.append(Interval(from: since, to: now)) }
+        if let since = runWatchStart { runWatchPeriods.append(TimeRange(from: since, to: now)) }
         runWatchStart = nil
     }
 }

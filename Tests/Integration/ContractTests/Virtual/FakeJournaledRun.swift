@@ -11,7 +11,7 @@ struct FakeJournaledRun {
     let playbook: Int
     let outline: RunSpec
     /// The start conditions of the run's last process.
-    var terms = RunStartConditions()
+    var terms = RunStartSettings()
     var window: SimulatedMaintenanceWindow?
     private(set) var events: [RecordedEvent] = []
     /// The state that results from replaying `events`.
@@ -32,7 +32,7 @@ struct FakeJournaledRun {
             soak: traits.soak,
             pace: traits.pace,
             maxOut: .count(3),
-            gates: GateNames(waves: ["alarms"]),
+            gates: HealthGateNames(waves: ["alarms"]),
             onWindowClose: traits.onWindowClose,
             expected: ExpectedDurations(maintenance: traits.expectedTime)
         )

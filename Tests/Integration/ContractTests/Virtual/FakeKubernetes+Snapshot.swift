@@ -45,13 +45,15 @@ extension FakeKubernetes {
             unschedulable: json["spec", "unschedulable"]?.bool ?? false,
             cordonOwner: json["metadata", "annotations", Node.cordonOwnerAnnotation]?.string,
             ready: json.condition("Ready") == "True",
-            allocatable: Resources(json: json["status", "allocatable"])
+            allocatable: ResourceAmounts(json: json["status", "allocatable"])
         )
         let readiness = json["status", "conditions"]?.array?.first { $0["type"]?.string == "Ready" }
         node.heartbeat = readiness?["lastHeartbeatTime"]?.string.flatMap(Instant.init(text:))
         if !node.ready { node.notReadySince = readiness?["lastTransitionTime"]?.string.flatMap(Instant.init(text:)) }
-        let hold = json["metadata", "annotations", MaintenanceHold.annotation]?.string
-        node.externalMaintenance = hold.map { MaintenanceHold.parse($0, marker: MaintenanceHold.annotation) }
+        let hold = json["metadata", "annotations", MaintenanceHoldAnnotation.annotation]?.string
+        node.externalMaintenance = hold.map {
+            MaintenanceHoldAnnotation.parse($0, marker: MaintenanceHoldAnnotation.annotation)
+        }
         return node
     }
 
@@ -70,7 +72,7 @@ extension FakeKubernetes {
             phase: json["status", "phase"]?.string.flatMap(Pod.Phase.init) ?? .pending,
             ready: json.condition("Ready") == "True",
             terminating: json.isTerminating,
-            requests: Resources(podSpec: json["spec"] ?? [:]),
+            requests: ResourceAmounts(podSpec: json["spec"] ?? [:]),
             owner: kind.map { OwnerReference(kind: $0, name: owner?["name"]?.string ?? "") },
             workload: workload
         )

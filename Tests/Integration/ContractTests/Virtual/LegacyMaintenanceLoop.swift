@@ -63,7 +63,7 @@ struct LegacyMaintenanceLoop {
             if planned.isUnknown { throw UserError("no machine answers") }
             try await notify(planned.obstacles, of: entry)
             if !planned.nodes.isEmpty, planned.obstacles.isEmpty || entry.onObstacle == .skip {
-                try await carryOut { [tool] in try await tool.run(scheduled, terms: RunStartConditions()) }
+                try await carryOut { [tool] in try await tool.run(scheduled, terms: RunStartSettings()) }
                 if planned.hasMoreParts {
                     record.maintainedNodes = [entry.name: planned.nodes]
                     try saveRecord()
@@ -92,7 +92,7 @@ struct LegacyMaintenanceLoop {
 
     /// The old loop passed `--window` to `run`, but not to `resume`.
     private func resume() async throws {
-        try await tool.execute(.init(aim: .resume, terms: RunStartConditions(), window: nil))
+        try await tool.execute(.init(aim: .resume, terms: RunStartSettings(), window: nil))
     }
 
     private mutating func carryOut(_ run: () async throws -> Void) async throws {

@@ -133,7 +133,7 @@ struct MaintenanceSchedulerTests {
 
     @Test func `a run that is still active when the next window opens is stopped`() {
         let site = MaintenanceScenario { $0.traits.stepTime = .days(4) }.play(weeks: 2)
-        #expect(site.run?.events.contains { $0.event == .stopRequested(by: .service, who: nil) } == true)
+        #expect(site.run?.events.contains { $0.event == .stopRequested(by: .service, user: nil) } == true)
     }
 
     @Test func `after the window closes, a crashed run only finishes the node that is out`() {
@@ -168,7 +168,7 @@ struct MaintenanceSchedulerTests {
     {
         var site = MaintenanceScenario().site
         site.advance(to: SimulatedMaintenanceWindow.start + .days(5))
-        let terms = RunStartConditions(maintenance: "patches")
+        let terms = RunStartSettings(maintenance: "patches")
         try site.launch(.init(aim: .run(SimulatedMaintenanceEntry(), nodes: nodes), terms: terms, window: .saturday))
         while let next = site.nextMoment {
             site.advance(to: next)

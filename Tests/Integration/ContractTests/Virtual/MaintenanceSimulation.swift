@@ -28,7 +28,7 @@ final class MaintenanceSimulation: Sendable {
         _ = world.stage.run(
             { try await world.supervise(serve) },
             until: SimulatedMaintenanceWindow.start + time,
-            pass: world.pass,
+            onAdvance: world.pass,
             stop: {
                 world.site { $0.service.end = .killed }
                 world.service.withLock { $0 }?.cancel()

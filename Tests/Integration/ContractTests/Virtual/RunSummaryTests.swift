@@ -5,20 +5,20 @@ import Testing
 
 /// Checks that the journal and the run state in the cluster both show who or what stopped a run.
 struct RunSummaryTests {
-    private static let takenUp = RunEvent.takenUp(
+    private static let takenUp = RunEvent.sessionStarted(
         by: RunSession(user: "ana", process: 1, release: "", plan: "", steps: [])
     )
     private static let admitted = RunEvent.waveAdmitted(wave: 1, healthy: [])
     private static let halt: [RunEvent] = [.interrupted, .halted(reason: "interrupted", code: .interrupted)]
-    private static let byService = RunEvent.stopRequested(by: .service, who: nil)
-    private static let byPerson = RunEvent.stopRequested(by: .person, who: "ana")
-    private static let bySignal = RunEvent.stopRequested(by: .signal, who: nil)
+    private static let byService = RunEvent.stopRequested(by: .service, user: nil)
+    private static let byPerson = RunEvent.stopRequested(by: .person, user: "ana")
+    private static let bySignal = RunEvent.stopRequested(by: .signal, user: nil)
     private static let awaitsWindow = RunEvent.halted(reason: "it waits", code: .awaitsWindow)
 
     /// The events of the first wave, from its admission to its end.
     private static let canary: [RunEvent] =
         [admitted, .cordoned(node: "a"), .drained(node: "a")]
-        + [0, 1].map { .stepFinished(node: "a", step: $0, report: StepReport(name: "step", outcome: .done)) }
+        + [0, 1].map { .stepFinished(node: "a", step: $0, report: PlaybookStepResult(name: "step", outcome: .done)) }
         + [.verified(node: "a"), .uncordoned(node: "a"), .waveFinished(wave: 1)]
 
     /// - Parameter gap: the time between two events.
@@ -61,7 +61,7 @@ struct RunSummaryTests {
         ([.aborting(by: "ana")], .person),
         ([.halted(reason: "the canary wave did not hold")], .failure),
         ([byService, .halted(reason: "the canary wave did not hold")], .failure),
-        ([.gateClosed(gate: "alarms", place: .wave(2), reason: "on")], .failure),
+        ([.gateFailed(gate: "alarms", point: .wave(2), reason: "on")], .failure),
         ([byService, .interrupted, .nodeFailed(node: "b", phase: .inMaintenance, reason: "bad")], .failure),
         ([.drifted(reason: "b is gone"), byService, .interrupted], .failure),
         (undrained + [byService, .interrupted], .failure),

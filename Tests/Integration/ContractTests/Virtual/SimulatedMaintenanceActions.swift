@@ -152,7 +152,7 @@ final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock 
 
     func run(_ entry: ScheduledMaintenance) async throws { try await run(entry, terms: Self.terms(of: entry)) }
 
-    func run(_ entry: ScheduledMaintenance, terms: RunStartConditions) async throws {
+    func run(_ entry: ScheduledMaintenance, terms: RunStartSettings) async throws {
         guard let plan = planned.withLock({ $0 }) else { throw UserError("nothing was planned") }
         try await execute(
             .init(aim: .run(plan.entry, nodes: plan.nodes), terms: terms, window: Self.window(of: entry))
@@ -173,8 +173,8 @@ final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock 
         try await execute(.init(aim: .abort, terms: stopped.terms, window: stopped.window))
     }
 
-    private static func terms(of entry: ScheduledMaintenance) -> RunStartConditions {
-        RunStartConditions(windows: entry.entry.windows.map(\.text), maintenance: entry.entry.name, order: entry.order)
+    private static func terms(of entry: ScheduledMaintenance) -> RunStartSettings {
+        RunStartSettings(windows: entry.entry.windows.map(\.text), maintenance: entry.entry.name, order: entry.order)
     }
 
     private static func window(of entry: ScheduledMaintenance) -> SimulatedMaintenanceWindow? {

@@ -13,7 +13,7 @@ extension SimulatedMaintenanceEnvironment {
         }
 
         var aim: LaunchAction
-        var terms: RunStartConditions
+        var terms: RunStartSettings
         var window: SimulatedMaintenanceWindow?
         var startsNoWave = false
         var isByService = true
@@ -41,7 +41,7 @@ extension SimulatedMaintenanceEnvironment {
         (run.terms, run.window, run.isLocal) = (launch.terms, launch.window, true)
         self.run = run
         var outline = run.outline
-        outline.windows = launch.window?.schedule ?? WindowSchedule()
+        outline.windows = launch.window?.schedule ?? MaintenanceWindowSchedule()
         (outline.isUnattended, outline.startsNoWave) = (launch.terms.maintenance != nil, launch.startsNoWave)
         // Journal timestamps never decrease, even if the clock was set back.
         let start = run.events.reduce(wall) { max($0, $1.at) }
@@ -52,7 +52,7 @@ extension SimulatedMaintenanceEnvironment {
         var hand = RunSession(user: "ana", process: 1, release: "", plan: "", steps: [])
         hand.conditions = launch.terms
         let cluster = Cluster(nodes: Self.nodes.map(node), pods: [], workloads: [], budgets: [])
-        feed(([.takenUp(by: hand)] + events).map(RunStateMachine.Input.recorded) + [.observed(cluster)])
+        feed(([.sessionStarted(by: hand)] + events).map(RunStateMachine.Input.recorded) + [.observed(cluster)])
     }
 
     mutating func resumeOrAbortManually(aborts: Bool) {
@@ -75,7 +75,7 @@ extension SimulatedMaintenanceEnvironment {
     }
 
     mutating func askToStop(_ source: StopRequestSource) {
-        let request = RunEvent.stopRequested(by: pauseRequest == nil ? source : .person, who: pauseRequest)
+        let request = RunEvent.stopRequested(by: pauseRequest == nil ? source : .person, user: pauseRequest)
         feed([.recorded(request), .recorded(.interrupted)])
     }
 
@@ -92,7 +92,7 @@ extension SimulatedMaintenanceEnvironment {
     // MARK: The process at work
 
     private func node(_ name: String) -> Node {
-        var node = Node(name: name, allocatable: Resources(cpu: 4000, pods: 10))
+        var node = Node(name: name, allocatable: ResourceAmounts(cpu: 4000, pods: 10))
         if cordoned.contains(name) { (node.unschedulable, node.cordonOwner) = (true, run?.id) }
         return node
     }
@@ -160,7 +160,7 @@ extension SimulatedMaintenanceEnvironment {
         case .uncordon(let name):
             setCordon(of: name, false)
             inputs = [.changed(.node(node(name)))]
-        case .perform(let name, _, _):
+        case .runStep(let name, _, _):
             checker.noteWork(process?.rollout.stopReason == nil ? .step : .stepWhileStopping, on: name, by: worker)
             (time, inputs) = (traits.stepTime, [.stepStarted(node: name)])
         default: break
@@ -173,13 +173,14 @@ extension SimulatedMaintenanceEnvironment {
     private mutating func outcome(of effect: RunEffect) -> [RunEvent] {
         guard let entry = run?.entry, let worker = process?.worker else { return [] }
         switch effect {
-        case .prove(let wave): return process?.rollout.stopReason == nil ? [.waveAdmitted(wave: wave, healthy: [])] : []
-        case .proveEarlyStart(let nodes, _):
-            return process?.rollout.stopReason == nil ? [.joined(node: nodes[0], healthy: [])] : []
+        case .validateWave(let wave):
+            return process?.rollout.stopReason == nil ? [.waveAdmitted(wave: wave, healthy: [])] : []
+        case .validateEarlyStart(let nodes, _):
+            return process?.rollout.stopReason == nil ? [.startedEarly(node: nodes[0], healthy: [])] : []
         case .checkGate(let gate, let place):
-            guard has(.alarm) else { return [.gateOpened(gate: gate, place: place)] }
+            guard has(.alarm) else { return [.gatePassed(gate: gate, point: place)] }
             checker.noteStop(isOnlyInFolder: false)
-            return [.gateClosed(gate: gate, place: place, reason: "an alarm is on")]
+            return [.gateFailed(gate: gate, point: place, reason: "an alarm is on")]
         case .prepare(let node):
             if has(.mirrorAway), node == Self.faultyNode {
                 return [.nodeFailed(node: node, phase: .pending, reason: "its mirror is away")]
@@ -188,9 +189,9 @@ extension SimulatedMaintenanceEnvironment {
             return [isNeeded ? .prepared(node: node, steps: []) : .skipped(node: node, because: .notNeeded)]
         case .cordon(let node): return [.cordoned(node: node)]
         case .uncordon(let node): return [.uncordoned(node: node)]
-        case .perform(let node, let step, _):
+        case .runStep(let node, let step, _):
             let fails = step == 1 && has(.badPatch)
-            let report = StepReport(name: "step \(step)", outcome: fails ? .failed : .done)
+            let report = PlaybookStepResult(name: "step \(step)", outcome: fails ? .failed : .done)
             let end = RunEvent.stepFinished(node: node, step: step, report: report)
             if fails {
                 checker.noteStop(isOnlyInFolder: false)

@@ -16,7 +16,7 @@ struct MaintenanceSimulationOptions {
     /// The duration that the run expects for a wave.
     var expectedTime = Duration.seconds(150)
     var soak = Duration.zero
-    var onWindowClose = WindowClosePolicy.finish
+    var onWindowClose = MaintenanceWindowEndPolicy.finish
     var pace = NextWaveStartPolicy.wave
 }
 

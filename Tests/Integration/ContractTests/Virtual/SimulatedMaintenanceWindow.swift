@@ -30,7 +30,7 @@ enum SimulatedMaintenanceWindow: String, CaseIterable {
 
     private struct PrecomputedSchedule {
         var settings: MaintenanceWindowSettings
-        var schedule: WindowSchedule
+        var schedule: MaintenanceWindowSchedule
         var calendar: Calendar
         var spans: [OpenPeriod] = []
     }
@@ -40,7 +40,7 @@ enum SimulatedMaintenanceWindow: String, CaseIterable {
     private func makeTable() -> PrecomputedSchedule {
         let first = Self.start + .days(-30)
         guard let settings = MaintenanceWindowSettings(rawValue), let zone = TimeZone(identifier: settings.zone),
-            let schedule = try? WindowSchedule([settings], from: first)
+            let schedule = try? MaintenanceWindowSchedule([settings], from: first)
         else { preconditionFailure("\(rawValue) is no window") }
         var table = PrecomputedSchedule(
             settings: settings,
@@ -69,7 +69,7 @@ enum SimulatedMaintenanceWindow: String, CaseIterable {
     }
 
     var settings: MaintenanceWindowSettings { table.settings }
-    var schedule: WindowSchedule { table.schedule }
+    var schedule: MaintenanceWindowSchedule { table.schedule }
 
     /// Returns the occurrences of the window that close after `moment`, in order.
     func spans(after moment: Instant) -> ArraySlice<OpenPeriod> {

@@ -223,20 +223,20 @@ struct VirtualTimeRun {
 
     private mutating func perform(_ effect: RunEffect) -> [RunEvent] {
         switch effect {
-        case .prove(let wave): return [.waveAdmitted(wave: wave, healthy: health)]
-        case .proveEarlyStart(let nodes, _): return startEarly(nodes)
+        case .validateWave(let wave): return [.waveAdmitted(wave: wave, healthy: health)]
+        case .validateEarlyStart(let nodes, _): return startEarly(nodes)
         case .prepare(let node): return [.prepared(node: node, steps: [])]
         case .cordon(let node):
             setCordon(of: node, owner: .string(Self.run))
             return [.cordoned(node: node)]
         case .uncordon(let node): return uncordon(node)
         case .evict(let node, let pod, let uid): return [evict(pod, uid, from: node)]
-        case .perform(let node, let step, _):
-            let report = StepReport(name: "service", outcome: stepsFail ? .failed : .done)
+        case .runStep(let node, let step, _):
+            let report = PlaybookStepResult(name: "service", outcome: stepsFail ? .failed : .done)
             let pause = Duration.seconds(1 + Int64(script.below(20)))
             steps.append((cluster.now + pause, .stepFinished(node: node, step: step, report: report)))
             return []
-        case .probe(let node):
+        case .runProbePod(let node):
             // Every second node has no probe pod, so its first regular pod proves that pods can start.
             let hasProbe = (node.utf8.last ?? 0).isMultiple(of: 2)
             return [hasProbe ? .podStarted(node: node, pod: nil) : .probeUnavailable(node: node, reason: nil)]
@@ -245,7 +245,8 @@ struct VirtualTimeRun {
             if let event = machine.nextRelocation(mayMove: mayMove) { return [event] }
             take(machine.handle(.dropped(effect), at: cluster.now))
             return []
-        case .delete, .undo, .steer, .checkGate, .wake, .conclude, .inherit, .evacuate, .deleteNode: return []
+        case .delete, .undoStep, .steer, .checkGate, .wake, .conclude, .copyNodeMetadata, .evacuate, .deleteNode:
+            return []
         }
     }
 
@@ -261,7 +262,7 @@ struct VirtualTimeRun {
             take(machine.handle(.noEarlyStart, at: cluster.now))
             return []
         }
-        return [.joined(node: node, healthy: health)]
+        return [.startedEarly(node: node, healthy: health)]
     }
 
     /// - Parameter owner: the owner of the cordon, or null to uncordon.
@@ -275,7 +276,7 @@ struct VirtualTimeRun {
         let spec = cluster.object(.node, ObjectKey(namespace: "", name: node))?["spec"]
         setCordon(of: node, owner: .null)
         // A killed process has already uncordoned the node.
-        if spec?["unschedulable"]?.bool != true { return [.foundOpen(node: node), .uncordoned(node: node)] }
+        if spec?["unschedulable"]?.bool != true { return [.foundUncordoned(node: node), .uncordoned(node: node)] }
         return [.uncordoned(node: node)]
     }
 

@@ -45,7 +45,7 @@ struct RealSwarmTests {
         let spec = try #require(try await cluster.read("/services/\(service)"))["Spec"]
         var fewest = Int.max
         #expect(try await cluster.cordon(node: "w1", owner: "run-1") == .cordoned)
-        #expect(try await cluster.cordon(node: "w1", owner: "run-2") == .foreign(owner: "run-1"))
+        #expect(try await cluster.cordon(node: "w1", owner: "run-2") == .cordonedByOther(owner: "run-1"))
         for task in try await tasks(service, cluster) {
             let pod = PodID(namespace: "default", name: task.id)
             #expect(try await cluster.evict(pod: pod, uid: task.id) == .admitted)

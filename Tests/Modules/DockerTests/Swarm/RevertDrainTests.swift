@@ -40,7 +40,7 @@ struct RevertDrainTests {
         async throws
     {
         let swarm = FakeSwarm(try drainingState(by: "run-1", pausedBy: owner))
-        #expect(try await swarm.cluster.uncordon(node: "w1", owner: "run-1") == .foreign(owner: owner))
+        #expect(try await swarm.cluster.uncordon(node: "w1", owner: "run-1") == .cordonedByOther(owner: owner))
         let services = try RecordedSwarm.state().services
         #expect(swarm.state.services == services)
     }
@@ -48,7 +48,7 @@ struct RevertDrainTests {
     @Test func `the constraints of a run that can still resume are kept`() async throws {
         let state = try drainingState(by: "run-1", pausedBy: "run-1")
         let swarm = FakeSwarm(state)
-        #expect(try await swarm.cluster.uncordon(node: "w1", owner: "kim@desk") == .foreign(owner: "run-1"))
+        #expect(try await swarm.cluster.uncordon(node: "w1", owner: "kim@desk") == .cordonedByOther(owner: "run-1"))
         #expect(swarm.state.services == state.services)
     }
 

@@ -23,7 +23,7 @@ struct SwarmJobTests {
         return state
     }
 
-    private func plan(_ state: SwarmState, jobs: JobPolicy) -> Plan {
+    private func plan(_ state: SwarmState, jobs: JobDrainPolicy) -> Plan {
         Planner(
             cluster: SwarmSnapshotBuilder(state).cluster(),
             policy: MaintenancePolicy(jobs: jobs),
@@ -90,7 +90,7 @@ struct SwarmJobTests {
         let swarm = FakeSwarm(state)
         let pod = PodID(namespace: "default", name: "web")
         let refusal = try await swarm.cluster.evict(pod: pod, uid: state.tasks[0].id)
-        #expect(refusal == .budgetSpent(message: "web stays until the job nightly has ended on w1"))
+        #expect(refusal == .blockedByBudget(message: "web stays until the job nightly has ended on w1"))
         #expect(swarm.state.nodes == state.nodes)
 
         swarm.change { $0.tasks.removeAll { $0.service == "s-nightly" } }

@@ -25,15 +25,17 @@ struct KoreanDashboardTests {
         // Skips literals that begin with a space, because they only continue another text.
         let lines = Self.literals(in: String(part)).filter { $0.count > 3 && $0.first != " " }
         #expect(lines.count > 10)
-        for line in lines { #expect(KoreanPhrases.translation(of: line) != nil, "\u{201C}\(line)\u{201D}") }
+        for line in lines {
+            #expect(KoreanProgressTranslations.translation(of: line) != nil, "\u{201C}\(line)\u{201D}")
+        }
     }
 
     @Test func `a translation keeps names and numbers, and an unknown text has no translation`() {
         #expect(
-            KoreanPhrases.translation(of: "worker-1: skipped: is at v1.36.2 already")
+            KoreanProgressTranslations.translation(of: "worker-1: skipped: is at v1.36.2 already")
                 == "worker-1: 건너뜀: 이미 v1.36.2 버전입니다"
         )
-        #expect(KoreanPhrases.translation(of: "the disk is full") == nil)
+        #expect(KoreanProgressTranslations.translation(of: "the disk is full") == nil)
     }
 
     /// The string literals in `source`, with each interpolation replaced by `x`.

@@ -8,10 +8,10 @@ import Testing
 @Suite struct MaintenanceMetricsTests {
     private static let now = Instant(milliseconds: 1_800_000_000_000)
 
-    private func withFiles(_ body: (ScheduledMaintenanceStateFiles) throws -> Void) throws {
+    private func withFiles(_ body: (MaintenanceStateFiles) throws -> Void) throws {
         let folder = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString)
         defer { try? FileManager.default.removeItem(at: folder) }
-        try body(ScheduledMaintenanceStateFiles(in: folder.path))
+        try body(MaintenanceStateFiles(in: folder.path))
     }
 
     @Test func `the metrics have the last outcome of each entry, and no success if there was none`() throws {

@@ -142,7 +142,7 @@ struct ClusterDiagnosisTests {
     /// The only pod of `db` was stopped for a maintenance that failed. One of the three pods of `web` is missing.
     @Test func `a service that lacks pods is reported, and so is the cordoned host`() {
         let ids = ["db", "web"].map { WorkloadID(kind: "Service", namespace: "shop", name: $0) }
-        var host = Node(name: "db-1", allocatable: Resources(cpu: 4000, pods: 10))
+        var host = Node(name: "db-1", allocatable: ResourceAmounts(cpu: 4000, pods: 10))
         (host.unschedulable, host.cordonOwner) = (true, "run-1")
         let pods = ["web-1", "web-2"].map(pod)
         let cluster = Cluster(
@@ -161,7 +161,7 @@ struct ClusterDiagnosisTests {
 
     @Test(arguments: [(["a", "b"], 1), (["a"], 0)])
     func `if no node can be drained, each obstacle of the plan is reported once`(stuck: [String], count: Int) {
-        let nodes = ["a", "b"].map { Node(name: $0, allocatable: Resources(cpu: 4000, pods: 10)) }
+        let nodes = ["a", "b"].map { Node(name: $0, allocatable: ResourceAmounts(cpu: 4000, pods: 10)) }
         let pods = stuck.map { node in
             var pod = pod(on: node)
             pod.evictionRisks = [.immovable(why: "web can never leave", fix: "change its limits")]

@@ -50,14 +50,14 @@ struct NotCheckedTests {
         )
     }
 
-    private struct HealthSourceWithoutMetrics: HealthSource {
+    private struct HealthSourceWithoutMetrics: ClusterHealthSource {
         func healthReport() -> HealthReport { HealthReport() }
         func deprecatedAPIs() throws -> [DeprecatedAPI] { throw ClusterAPIError.unreachable("503") }
     }
 
     @Test func `unavailable metrics are reported with the reason`() async throws {
         var cluster = cluster()
-        cluster.upgradeCheckData.merge(try await HealthSourceWithoutMetrics().upgradeEvidence())
+        cluster.upgradeCheckData.merge(try await HealthSourceWithoutMetrics().preUpgradeFacts())
         try expectMissed("could not check whether clients use removed APIs: 503", in: cluster)
     }
 

@@ -20,7 +20,7 @@ struct PlanTextRendererTests {
             cluster: cluster,
             policy: MaintenancePolicy(waivers: waivers),
             request: PlanRequest(purpose: goal),
-            playbook: goal == .maintenance ? AttachedPlaybook(file: "reboot.yaml", text: "") : nil,
+            playbook: goal == .maintenance ? EmbeddedPlaybook(file: "reboot.yaml", text: "") : nil,
             createdAt: Instant(milliseconds: 1_782_896_400_000)
         ).plan()
     }
@@ -74,7 +74,7 @@ struct PlanTextRendererTests {
                 number: index + 1,
                 rounds: 1,
                 nodes: [route.0],
-                moves: [PlannedMove(pod: pod, from: route.0, to: route.1)]
+                moves: [PlannedPodMove(pod: pod, from: route.0, to: route.1)]
             )
         }
         let finding = Finding(
@@ -142,7 +142,7 @@ struct PlanTextRendererTests {
 
     @Test func `the plan file equals the output of the JSON encoder, with any pod names`() throws {
         var odd = Self.plan(.small())
-        odd.waves[0].moves.append(PlannedMove(pod: PodID(namespace: "a", name: "sa\"y\\ ü"), from: "w", to: "w"))
+        odd.waves[0].moves.append(PlannedPodMove(pod: PodID(namespace: "a", name: "sa\"y\\ ü"), from: "w", to: "w"))
         for plan in Array(Self.plans.values) + [odd] {
             let document = PlanDocument(plan: plan, notes: PlanNotes())
             #expect(try document.text == Console.json(document))
@@ -223,7 +223,7 @@ extension String {
 extension Cluster {
     /// A cluster of nodes without pods.
     fileprivate init(_ names: [String], cpu: Int64 = 8000, cordoned: [String] = []) {
-        let allocatable = Resources(cpu: cpu, memory: 1 << 34, ephemeralStorage: 1 << 34, pods: 40)
+        let allocatable = ResourceAmounts(cpu: cpu, memory: 1 << 34, ephemeralStorage: 1 << 34, pods: 40)
         var nodes = names.map { Node(name: $0, labels: ["kubernetes.io/hostname": $0], allocatable: allocatable) }
         for index in nodes.indices { nodes[index].unschedulable = cordoned.contains(names[index]) }
         self.init(nodes: nodes)

@@ -68,7 +68,7 @@ struct RunProgressDisplayTests {
 
     @Test func `frames leave the lines as history and the last table only`() {
         var terminal = TestTerminal()
-        var screen = LiveTableScreen()
+        var screen = LiveTableRenderer()
         let size = TerminalSize(columns: 20, rows: 10)
         terminal.write(screen.frame(history: ["first"], table: ["head", "a 1"], in: size))
         terminal.write(screen.frame(history: [], table: ["head", "a 2", "b 1"], in: size))
@@ -79,7 +79,7 @@ struct RunProgressDisplayTests {
     }
 
     @Test func `a table that a narrower terminal has wrapped is erased whole`() {
-        var screen = LiveTableScreen()
+        var screen = LiveTableRenderer()
         _ = screen.frame(history: [], table: ["0123456789", "abc"], in: TerminalSize(columns: 20, rows: 10))
         let frame = screen.frame(history: ["x"], table: [], in: TerminalSize(columns: 4, rows: 10))
         // The first line has wrapped into three rows of four columns, and the second takes one row.
@@ -87,7 +87,7 @@ struct RunProgressDisplayTests {
     }
 
     @Test func `nothing is written where nothing has changed`() {
-        var screen = LiveTableScreen()
+        var screen = LiveTableRenderer()
         let size = TerminalSize(columns: 20, rows: 10)
         _ = screen.frame(history: [], table: ["same"], in: size)
         #expect(screen.frame(history: [], table: ["same"], in: size).isEmpty)
@@ -137,7 +137,7 @@ struct RunProgressDisplayTests {
 
     @Test func `a node's progress is summarized, and single pods are printed only in verbose mode`() async throws {
         let (campaign, policy, now) = (PlanRequest(purpose: .maintenance), MaintenancePolicy(), Self.start)
-        let none = PlanCostLowerBounds(waves: 0, rounds: 0, evictions: 0)
+        let none = MinimumPlanCost(waves: 0, rounds: 0, evictions: 0)
         let plan = Plan(request: campaign, policy: policy, createdAt: now, waves: [], findings: [], bounds: none)
         let events: [RunEvent] = [
             .cordoned(node: "n"), .evictionAdmitted(node: "n", pod: pod, uid: "1"), .drained(node: "n"),
@@ -157,13 +157,13 @@ struct RunProgressDisplayTests {
     }
 
     @Test func `the output of a step cannot move the cursor`() {
-        let report = StepReport(name: "a", outcome: .failed, failure: "\u{1B}[2Jgone\nforged line")
+        let report = PlaybookStepResult(name: "a", outcome: .failed, failure: "\u{1B}[2Jgone\nforged line")
         let event = RunUpdate.event(.stepFinished(node: "n", step: 0, report: report), at: Self.start)
         #expect(RunLogFormatter().lines(for: event) == ["09:00:00  n: a:  [2Jgone forged line"])
     }
 
     @Test func `a step's output is shown on request only`() {
-        let report = StepReport(name: "a", outcome: .done, output: "one\ntwo\n")
+        let report = PlaybookStepResult(name: "a", outcome: .done, output: "one\ntwo\n")
         let event = RunUpdate.event(.stepFinished(node: "n", step: 0, report: report), at: Self.start)
         #expect(RunLogFormatter().lines(for: event).count == 1)
         let verbose = RunLogFormatter(isVerbose: true).lines(for: event)

@@ -16,7 +16,7 @@ struct RunStatusRendererTests {
         createdAt: start,
         waves: (1...30).map { Wave(number: $0, rounds: 1, nodes: ["worker-\($0)"], moves: []) },
         findings: [],
-        bounds: PlanCostLowerBounds(waves: 30, rounds: 30, evictions: 0),
+        bounds: MinimumPlanCost(waves: 30, rounds: 30, evictions: 0),
         estimate: TimeEstimate(low: 3600, high: 14_400)
     )
 
@@ -41,11 +41,11 @@ struct RunStatusRendererTests {
             events +=
                 third + [.nodeFailed(node: "worker-3", phase: .inMaintenance, reason: reason), .halted(reason: reason)]
         case "early":
-            events = [.waveAdmitted(wave: 1, healthy: []), .joined(node: "worker-2", healthy: [])]
-            events += [.joined(node: "worker-3", healthy: []), .waveFinished(wave: 1)]
+            events = [.waveAdmitted(wave: 1, healthy: []), .startedEarly(node: "worker-2", healthy: [])]
+            events += [.startedEarly(node: "worker-3", healthy: []), .waveFinished(wave: 1)]
         case "waived":
             events = [.waveAdmitted(wave: 1, healthy: []), .cordoned(node: "worker-1"), .drained(node: "worker-1")]
-            events += [.verified(node: "worker-1"), .left(node: "worker-1", reason: "as before, by anna@ops")]
+            events += [.verified(node: "worker-1"), .leftCordoned(node: "worker-1", reason: "as before, by anna@ops")]
             events += [.waveFinished(wave: 1)] + (2...30).flatMap(served) + [.finished]
         case "half aborted": events += third + [.aborting(by: "kim@ops")]
         default: events += (3...30).flatMap(served) + [.finished]

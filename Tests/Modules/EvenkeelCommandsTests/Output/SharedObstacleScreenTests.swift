@@ -14,7 +14,7 @@ struct SharedObstacleScreenTests {
             return Node(
                 name: name,
                 labels: labels,
-                allocatable: Resources(cpu: 4000, pods: 10),
+                allocatable: ResourceAmounts(cpu: 4000, pods: 10),
                 kubeletVersion: Version("1.33.4")
             )
         }
@@ -27,7 +27,7 @@ struct SharedObstacleScreenTests {
             request: campaign,
             createdAt: Instant(milliseconds: 0)
         ).plan()
-        let (list, style) = (BlockedNodeCausesRenderer(plan.findings), TextLayoutOptions(width: 80))
+        let (list, style) = (DrainObstacleRenderer(plan.findings), TextLayoutOptions(width: 80))
         return (list.lines(style) + list.bestFixLines(style)).joined(separator: "\n")
     }
 

@@ -6,7 +6,11 @@ import Testing
 struct StepLineTests {
     @Test(arguments: [
         (
-            RunEvent.stepFinished(node: "a", step: 0, report: StepReport(name: "reboot", outcome: .alreadyDone)),
+            RunEvent.stepFinished(
+                node: "a",
+                step: 0,
+                report: PlaybookStepResult(name: "reboot", outcome: .alreadyDone)
+            ),
             "a: reboot: nothing to do"
         ),
         (.stepNotice(node: "a", step: "patch", text: "x waits"), "a: patch: notice: x waits"),

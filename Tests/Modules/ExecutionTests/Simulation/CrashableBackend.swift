@@ -159,7 +159,7 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
 
     func removeSteeringTaint(node: String) async throws { try await write { _ = $0.marks.remove(node) } }
 
-    func acquireLease(holder: String, duration: Duration) async throws -> LeaseOutcome {
+    func acquireLease(holder: String, duration: Duration) async throws -> LeaseAcquisitionResult {
         if hold.withLock({ $0?.holder == holder && $0?.isLost == true }) {
             return .heldBy("somebody else", renewed: nil)
         }
@@ -222,9 +222,13 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
 
     func checkConnection(_ node: NodeSSHTarget) async throws {}
 
-    func checkNeeded(script: String, on node: NodeSSHTarget, variables: [String: String]) async throws -> StepReport {
+    func checkNeeded(
+        script: String,
+        on node: NodeSSHTarget,
+        variables: [String: String]
+    ) async throws -> PlaybookStepResult {
         let isIdle = try act { $0.idle.contains(node.node) }
-        return StepReport(name: "needed", outcome: isIdle ? .alreadyDone : .done)
+        return PlaybookStepResult(name: "needed", outcome: isIdle ? .alreadyDone : .done)
     }
 
     func perform(
@@ -233,10 +237,10 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         variables: [String: String],
         rebootTimeout: Duration,
         rebootedFrom: String?,
-        pass: StepGuard
-    ) async throws -> StepReport {
+        stepGuard: StepGuard
+    ) async throws -> PlaybookStepResult {
         let node = target.node
-        if !step.reboot { try await begin(step, on: node, pass) }
+        if !step.reboot { try await begin(step, on: node, stepGuard) }
         let boot = try act { state in
             if state.random.chance(state.faults.connectionFails) {
                 throw ClusterAPIError.unreachable("connection reset")
@@ -246,12 +250,12 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         }
         if step.name.hasPrefix("undo of ") {
             try act { $0.hosts[node]?.done[String(step.name.dropFirst(8))] = nil }
-            return StepReport(name: step.name, outcome: .done)
+            return PlaybookStepResult(name: step.name, outcome: .done)
         }
-        if step.reboot { return try await reboot(step, node, boot, rebootedFrom, pass) }
+        if step.reboot { return try await reboot(step, node, boot, rebootedFrom, stepGuard) }
         // Simulate the step's `check`: a step that is already done does not run again.
         let isThere = try act { $0.hosts[node]?.done[step.name] != nil }
-        if isThere { return StepReport(name: step.name, outcome: .alreadyDone) }
+        if isThere { return PlaybookStepResult(name: step.name, outcome: .alreadyDone) }
         let slow = shared.state.withLock { $0.faults.slow[node] }
         try await time.sleep(until: time.now + (slow ?? serviceTime))
         let fails = try act { state in
@@ -259,20 +263,24 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
             state.hosts[node]?.done[step.name, default: 0] += 1
             return false
         }
-        return StepReport(name: step.name, outcome: fails ? .failed : .done, failure: fails ? "exit status 1" : nil)
+        return PlaybookStepResult(
+            name: step.name,
+            outcome: fails ? .failed : .done,
+            failure: fails ? "exit status 1" : nil
+        )
     }
 
     /// Starts a script. The process may be suspended between the run's permission and the start.
-    private func begin(_ step: PlaybookStep, on node: String, _ pass: StepGuard) async throws {
-        var slow = pass
+    private func begin(_ step: PlaybookStep, on node: String, _ stepGuard: StepGuard) async throws {
+        var slow = stepGuard
         slow.admit = {
-            try await pass.admit()
+            try await stepGuard.admit()
             try await self.waitWhileSuspended()
         }
         try await slow.waitForPermission(clock: time)
         let holder = hold.withLock { $0?.holder }
         try act { state in
-            try state.checkFencingToken(pass.ticket, to: node)
+            try state.checkFencingToken(stepGuard.ticket, to: node)
             state.checkScriptSafety(step, on: node, by: holder)
         }
     }
@@ -283,11 +291,11 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         _ node: String,
         _ boot: Int,
         _ rebootedFrom: String?,
-        _ pass: StepGuard
-    ) async throws -> StepReport {
+        _ stepGuard: StepGuard
+    ) async throws -> PlaybookStepResult {
         if rebootedFrom == nil || rebootedFrom == "\(boot)" {
-            try await begin(step, on: node, pass)
-            if rebootedFrom == nil { try await pass.willReboot("\(boot)") }
+            try await begin(step, on: node, stepGuard)
+            if rebootedFrom == nil { try await stepGuard.willReboot("\(boot)") }
             try act(showing: true) { state in
                 state.hosts[node]?.boot += 1
                 state.hosts[node]?.done[step.name, default: 0] += 1
@@ -298,7 +306,7 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
             }
         }
         try await time.sleep(until: time.now + .seconds(15))
-        return StepReport(name: step.name, outcome: .done)
+        return PlaybookStepResult(name: step.name, outcome: .done)
     }
 
     // MARK: Journal

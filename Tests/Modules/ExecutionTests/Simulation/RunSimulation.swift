@@ -25,9 +25,9 @@ struct RunSimulation {
     var outline: RunSpec
     /// The nodes that were cordoned externally before the run.
     let externallyCordoned: Set<String>
-    var gates: (any GateChecker)?
+    var gates: (any HealthGateChecker)?
     var quorum: (any QuorumChecker)?
-    var gateSettings: [GateSettings] = []
+    var gateSettings: [HealthGateSettings] = []
     /// True if the run state is also stored in the cluster.
     var storesStateInCluster = false
     var validator: any WaveValidator = AlwaysAcceptValidator()
@@ -35,7 +35,13 @@ struct RunSimulation {
     var stepDuration: Duration = .seconds(3)
 
     /// - Parameter requests: the resource requests of each pod.
-    init(seed: UInt64, workers: Int, apps: Int, waveSize: Int = 1, asking requests: Resources = Resources(pods: 1)) {
+    init(
+        seed: UInt64,
+        workers: Int,
+        apps: Int,
+        waveSize: Int = 1,
+        asking requests: ResourceAmounts = ResourceAmounts(pods: 1)
+    ) {
         let world = SimulatedWorld(seed: seed, workers: workers, apps: apps, asking: requests)
         externallyCordoned = Set(world.nodes.values.filter(\.unschedulable).map(\.name))
         let planned = Array(world.nodes.keys.sorted().prefix(workers))
@@ -65,7 +71,7 @@ struct RunSimulation {
         let windows = minutes.map {
             MaintenanceWindow(days: Set(0...6), start: $0.lowerBound, end: $0.upperBound, zone: zone)
         }
-        outline.windows = WindowSchedule(windows)
+        outline.windows = MaintenanceWindowSchedule(windows)
         outline.expected = ExpectedDurations(maintenance: .seconds(seconds), round: .seconds(60))
     }
 
@@ -134,7 +140,7 @@ struct RunSimulation {
             process: 1,
             release: "1",
             plan: "",
-            steps: PlaybookStepNamesForNodes.lists(of: outline.steps)
+            steps: NodeGroupSteps.lists(of: outline.steps)
         )
         let setup = RunSetup(
             run: .first,

@@ -10,7 +10,7 @@ extension SimulatedCluster {
     static func generated(
         workers: Int,
         apps: Int,
-        asking requests: Resources,
+        asking requests: ResourceAmounts,
         using random: inout SplitMix
     ) -> SimulatedCluster {
         let input = SimulationInput(Cluster(size: workers + 4, apps: apps, asking: requests, using: &random))
@@ -29,10 +29,10 @@ extension SimulatedCluster {
 }
 
 extension Cluster {
-    fileprivate init(size: Int, apps count: Int, asking requests: Resources, using random: inout SplitMix) {
+    fileprivate init(size: Int, apps count: Int, asking requests: ResourceAmounts, using random: inout SplitMix) {
         var nodes = (1...size).map { number in
             let name = "n\(String(number + 1000).dropFirst())"
-            let (labels, capacity) = (["kubernetes.io/hostname": name], Resources(cpu: 1_000_000, pods: 500))
+            let (labels, capacity) = (["kubernetes.io/hostname": name], ResourceAmounts(cpu: 1_000_000, pods: 500))
             return Node(name: name, labels: labels, allocatable: capacity, kubeletVersion: Version("v1.35.0"))
         }
         let apps = (0..<count).map { GeneratedDeployment(number: $0) }
@@ -66,7 +66,7 @@ private struct GeneratedDeployment {
     }
 
     /// Returns a pod with anti-affinity to the other pods of its app.
-    func pod(_ number: Int, on node: String, asking requests: Resources) -> Pod {
+    func pod(_ number: Int, on node: String, asking requests: ResourceAmounts) -> Pod {
         var pod = Pod.only(of: name, on: node)
         (pod.id.name, pod.uid) = ("\(name)-\(number)", "\(name)-\(number)")
         (pod.labels, pod.requests) = (["app": name], requests)

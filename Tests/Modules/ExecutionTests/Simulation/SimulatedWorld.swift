@@ -79,7 +79,7 @@ struct SimulatedWorld {
     private var inMaintenance: Set<String> = []
     private(set) var maxInMaintenance = 0
 
-    init(seed: UInt64, workers: Int, apps: Int, asking requests: Resources) {
+    init(seed: UInt64, workers: Int, apps: Int, asking requests: ResourceAmounts) {
         var random = SplitMix(seed: seed)
         let fleet = SimulatedCluster.generated(workers: workers, apps: apps, asking: requests, using: &random)
         let watcher = DisruptionCounter(fleet.snapshot)

@@ -86,7 +86,7 @@ struct StubAPIServer: Sendable {
             "GET /version": [try .recorded("version")],
             "GET /apis/policy": [.json("{\"kind\":\"APIGroup\",\"versions\":[{\"groupVersion\":\"policy/v1\"}]}")],
         ]
-        for kind in WatchedKind.all(policyVersion: "policy/v1") {
+        for kind in WatchedResourceKind.all(policyVersion: "policy/v1") {
             script["GET \(kind.path)"] = [.list(kind.type.kind)]
             script["WATCH \(kind.path)"] = [.openWatch]
         }

@@ -8,8 +8,8 @@ struct HealthCountsTests {
     @Test(arguments: 0..<200) func `incremental counts equal a full recount`(seed: UInt64) {
         var generator = RandomClusterChanges(random: SplitMix(seed: seed))
         var cluster = Cluster(nodes: [])
-        var counts = HealthCounts(cluster)
-        var known: [CurrentResourceHealth.Subject: CurrentResourceHealth] = [:]
+        var counts = ClusterHealthTracker(cluster)
+        var known: [ObjectHealth.MonitoredObject: ObjectHealth] = [:]
         var selections = NaiveBudgetSelections()
         for _ in 0..<60 {
             let change = generator.change()
@@ -21,7 +21,7 @@ struct HealthCountsTests {
                 known[reading.subject] = reading.wanted == 0 && reading.healthy == 0 ? nil : reading
             }
         }
-        let fresh = HealthCounts(cluster, guarded: selections.workloads).readings.filter {
+        let fresh = ClusterHealthTracker(cluster, guarded: selections.workloads).readings.filter {
             $0.wanted > 0 || $0.healthy > 0
         }
         let expected = Dictionary(fresh.map { ($0.subject, $0) }, uniquingKeysWith: { $1 })
@@ -48,8 +48,8 @@ struct HealthCountsTests {
         let budget = DisruptionBudget(id: id, selector: selector, rule: .maxUnavailable(.count(1)))
         let pod = Pod(id: PodID(namespace: "shop", name: "a"), uid: "a", labels: ["app": "web"], workload: web)
         let cluster = Cluster(nodes: [], pods: [pod], workloads: [Workload(id: web, replicas: 3)], budgets: [budget])
-        var counts = HealthCounts(cluster)
-        func kept() -> CurrentResourceHealth? { counts.readings.first { $0.subject == .budget(budget.id) } }
+        var counts = ClusterHealthTracker(cluster)
+        func kept() -> ObjectHealth? { counts.readings.first { $0.subject == .budget(budget.id) } }
         #expect(kept()?.wanted == 2)
         counts.apply(.podGone(pod.id, uid: "a"))
         #expect(kept()?.wanted == 2)
@@ -105,7 +105,7 @@ private struct RandomClusterChanges {
         let pod = PodID(namespace: namespace, name: "p\(below(6))")
         let budget = BudgetID(namespace: namespace, name: "b\(below(2))")
         switch below(9) {
-        case 0: return .node(Node(name: "n\(below(3))", ready: below(2) == 0, allocatable: Resources(pods: 1)))
+        case 0: return .node(Node(name: "n\(below(3))", ready: below(2) == 0, allocatable: ResourceAmounts(pods: 1)))
         case 1: return .nodeGone("n\(below(3))")
         case 2: return .workload(Workload(id: workload, replicas: workload.kind == "DaemonSet" ? nil : below(4)))
         case 3: return .workloadGone(workload)

@@ -16,7 +16,7 @@ struct HealthRecordingStateTests {
         defer { simulation.remove() }
         try await simulation.play()
         let record = try await simulation.record()
-        let window = Interval(from: at(0), to: at(simulation.seconds))
+        let window = TimeRange(from: at(0), to: at(simulation.seconds))
         for name in FlakyWatcherSimulation.names {
             let timeline = record.nodes[name] ?? HealthTimeline([])
             let observed = (0..<simulation.seconds).filter { simulation.observedSeconds.contains($0) }
@@ -46,9 +46,9 @@ struct HealthRecordingStateTests {
     }
 
     @Test func `time recorded by a clock that was ahead is kept, and new records go around it`() {
-        let ahead = Interval(from: at(7200), to: at(7260))
+        let ahead = TimeRange(from: at(7200), to: at(7260))
         let known = FlakyWatcherSimulation.names.map {
-            WatchedHealthSample(at: ahead.start, subject: .node($0), healthy: 1, wanted: 1)
+            HealthObservation(at: ahead.start, subject: .node($0), healthy: 1, wanted: 1)
         }
         var state = HealthRecordingState(known: known, coveredIntervals: [ahead])
         state.reset(to: FlakyWatcherSimulation.cluster(["n-1", "n-2"]), now: at(0))
@@ -96,20 +96,20 @@ struct FlakyWatcherSimulation {
     private(set) var observedSeconds: Set<Int> = []
     private var random: SplitMix
     private var ready = Set(names)
-    private let file: ObservationDatabase
+    private let file: HealthDatabase
     private let folder = FileManager.default.temporaryDirectory.appending(path: "evenkeel-\(UUID())").path
     private var state: HealthRecordingState?
     private var spanStart = 0
 
     init(seed: UInt64) throws {
         random = SplitMix(seed: seed)
-        file = try ObservationDatabase.open(path: folder + "/observations.sqlite")
+        file = try HealthDatabase.open(path: folder + "/observations.sqlite")
     }
 
     func remove() { try? FileManager.default.removeItem(atPath: folder) }
 
     static func node(_ name: String, ready: Bool) -> Node {
-        Node(name: name, ready: ready, allocatable: Resources(pods: 10))
+        Node(name: name, ready: ready, allocatable: ResourceAmounts(pods: 10))
     }
 
     static func cluster(_ ready: Set<String>) -> Cluster {
@@ -135,7 +135,7 @@ struct FlakyWatcherSimulation {
     }
 
     func record() async throws -> RecordedClusterHealth {
-        try await file.record(in: Interval(from: at(0), to: at(seconds)))
+        try await file.record(in: TimeRange(from: at(0), to: at(seconds)))
     }
 
     private mutating func flip(at second: Int) {

@@ -70,7 +70,7 @@ struct HealthWatcherTests {
         let first = await events.first { _ in true }
         work.cancel()
         _ = await work.result
-        #expect(first == .alreadyRecorded(Interval(from: at(7200), to: end)))
+        #expect(first == .alreadyRecorded(TimeRange(from: at(7200), to: end)))
     }
 
     @Test func `a watcher that never connected fails with the reason`() async {
@@ -141,14 +141,16 @@ private final class ScriptedClusterControl: ClusterMaintenanceAPI {
     func uncordon(node: String, owner: String) async throws -> UncordonOutcome { throw UnexpectedCallError() }
     func evict(pod: PodID, uid: String) async throws -> EvictionOutcome { throw UnexpectedCallError() }
     func delete(pod: PodID, uid: String) async throws -> EvictionOutcome { throw UnexpectedCallError() }
-    func acquireLease(holder: String, duration: Duration) async throws -> LeaseOutcome { throw UnexpectedCallError() }
+    func acquireLease(holder: String, duration: Duration) async throws -> LeaseAcquisitionResult {
+        throw UnexpectedCallError()
+    }
     func releaseLease(holder: String) async throws { throw UnexpectedCallError() }
 
     private struct UnexpectedCallError: Error {}
 }
 
-private final class InMemoryObservationLog: WatchedHealthSampleLog {
-    private let state = Mutex<(spans: [Instant], ends: [Instant], seen: [WatchedHealthSample])>(([], [], []))
+private final class InMemoryObservationLog: HealthObservationLog {
+    private let state = Mutex<(spans: [Instant], ends: [Instant], seen: [HealthObservation])>(([], [], []))
 
     /// The start time of each span. `ends` has the end times.
     var spans: [Instant] { state.withLock(\.spans) }
@@ -158,15 +160,15 @@ private final class InMemoryObservationLog: WatchedHealthSampleLog {
         state.withLock { $0.seen.filter { $0.subject == .node(node) }.map(\.healthy) }
     }
 
-    func latest() async throws -> [WatchedHealthSample] { [] }
+    func latest() async throws -> [HealthObservation] { [] }
 
-    func spans(endingAfter instant: Instant) async throws -> [Interval] {
+    func spans(endingAfter instant: Instant) async throws -> [TimeRange] {
         state.withLock { state in
-            zip(state.spans, state.ends).filter { $0.1 > instant }.map { Interval(from: $0, to: $1) }
+            zip(state.spans, state.ends).filter { $0.1 > instant }.map { TimeRange(from: $0, to: $1) }
         }
     }
 
-    func beginSpan(_ changed: [WatchedHealthSample], at instant: Instant) async throws -> Int64 {
+    func beginSpan(_ changed: [HealthObservation], at instant: Instant) async throws -> Int64 {
         state.withLock {
             $0.spans.append(instant)
             $0.ends.append(instant)
@@ -175,7 +177,7 @@ private final class InMemoryObservationLog: WatchedHealthSampleLog {
         }
     }
 
-    func extendSpan(_ span: Int64, with changed: [WatchedHealthSample], until instant: Instant) async throws {
+    func extendSpan(_ span: Int64, with changed: [HealthObservation], until instant: Instant) async throws {
         state.withLock {
             $0.seen += changed
             $0.ends[Int(span) - 1] = instant

@@ -106,12 +106,12 @@ private final class ProbeStepClock: WallClock {
 }
 
 private final class InMemoryProbeLog: ProbeLog {
-    private let state = Mutex<(id: ProbeID?, spans: [Instant: ProbeUpOrDownPeriod], looks: ProbeResultCounts?)>(
+    private let state = Mutex<(id: ProbeID?, spans: [Instant: ProbeStatusPeriod], looks: ProbeResultCounts?)>(
         (nil, [:], nil)
     )
 
     var id: ProbeID? { state.withLock(\.id) }
-    var spans: [ProbeUpOrDownPeriod] { state.withLock { $0.spans.values.sorted { $0.start < $1.start } } }
+    var spans: [ProbeStatusPeriod] { state.withLock { $0.spans.values.sorted { $0.start < $1.start } } }
     var looks: ProbeResultCounts? { state.withLock(\.looks) }
 
     func beginProbe(_ id: ProbeID, at instant: Instant) async throws -> Int64 {
@@ -121,13 +121,13 @@ private final class InMemoryProbeLog: ProbeLog {
 
     func extendProbe(
         _ session: Int64,
-        with spans: [ProbeUpOrDownPeriod],
-        looks: ProbeResultCounts,
+        with spans: [ProbeStatusPeriod],
+        resultCounts: ProbeResultCounts,
         until instant: Instant
     ) async throws {
         state.withLock {
             for span in spans { $0.spans[span.start] = span }
-            $0.looks = looks
+            $0.looks = resultCounts
         }
     }
 }

@@ -7,7 +7,7 @@ import Testing
 struct EtcdMemberRemovalTests {
     private static func node(_ number: Int) -> Node {
         let labels: Labels = ["node-role.kubernetes.io/control-plane": ""]
-        return Node(name: "cp-\(number)", labels: labels, allocatable: Resources(), address: "10.0.0.\(number)")
+        return Node(name: "cp-\(number)", labels: labels, allocatable: ResourceAmounts(), address: "10.0.0.\(number)")
     }
 
     private static func member(_ id: String, _ name: String, at address: String) -> EtcdStatusReport.Member {

@@ -93,7 +93,7 @@ struct ReportPageBrowserTests {
     }
 
     private static func browse(
-        _ report: PeriodReport = PeriodFixture.whole,
+        _ report: AvailabilityReport = PeriodFixture.whole,
         language: ReportLanguage = .en,
         _ body: (HeadlessBrowser) throws -> Void
     ) throws {

@@ -6,8 +6,8 @@ import Testing
 
 struct LocalSwarmLabTests {
     @Test func `the lab reports missing root rights, and which programs to install`() {
-        #expect(LocalSwarmLab.obstacle(user: 1000, path: [])?.contains("need root") == true)
-        let missing = LocalSwarmLab.obstacle(user: 0, path: ["/nowhere"])
+        #expect(LocalSwarmCluster.obstacle(user: 1000, path: [])?.contains("need root") == true)
+        let missing = LocalSwarmCluster.obstacle(user: 0, path: ["/nowhere"])
         #expect(missing?.contains("this machine has no dockerd, docker, iptables") == true)
         #expect(missing?.contains("install docker.io, iptables") == true)
     }
@@ -17,7 +17,7 @@ struct LocalSwarmLabTests {
         let folder = files.temporaryDirectory.appending(path: "evenkeel-engines-\(UUID().uuidString)").path
         try files.createDirectory(atPath: folder, withIntermediateDirectories: true)
         defer { try? files.removeItem(atPath: folder) }
-        try LocalSwarmLab.write(to: folder)
+        try LocalSwarmCluster.write(to: folder)
         let own = Project.file("Sources/Services/Simulation/Demo/Scripts").path
         let names = try files.contentsOfDirectory(atPath: own).sorted()
         #expect(try files.contentsOfDirectory(atPath: folder).sorted() == names)

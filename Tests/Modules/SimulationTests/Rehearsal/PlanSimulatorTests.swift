@@ -125,7 +125,7 @@ struct PlanSimulatorTests {
     @Test func `a pod that its topology spread allows nowhere else waits for its node`() async {
         let host = "kubernetes.io/hostname"
         let nodes = [("node-1", 4_000), ("node-2", 4_000), ("node-3", 3_700 as Int64)].map { name, cpu in
-            Node(name: name, labels: [host: name], allocatable: Resources(cpu: cpu, memory: 8 << 30, pods: 110))
+            Node(name: name, labels: [host: name], allocatable: ResourceAmounts(cpu: cpu, memory: 8 << 30, pods: 110))
         }
         let spread = TopologySpread(maxSkew: 1, topologyKey: host, selector: LabelSelector(matchLabels: ["app": "web"]))
         let homes = ["web-0": "node-1", "web-1": "node-2", "tool-0": "node-3"]
@@ -271,7 +271,7 @@ private struct BuggyWaveValidator: WaveValidator {
         return judge.validate(wave, remaining: remaining, settled: settled, in: cluster)
     }
 
-    func earlyStarts(for request: EarlyNodeStartValidationInput, in cluster: Cluster) -> [EarlyStart] {
+    func earlyStarts(for request: EarlyStartInput, in cluster: Cluster) -> [EarlyStart] {
         request.remaining.allSatisfy { cluster.node($0) != nil } ? judge.earlyStarts(for: request, in: cluster) : []
     }
 }

@@ -6,7 +6,7 @@ import Simulation
 /// A test cluster with six nodes and three workloads: `web` and `db` with three pods each, and `tool` with one pod.
 enum ShopCluster {
     static func cluster() -> Cluster {
-        let allocatable = Resources(cpu: 4_000, memory: 8 << 30, pods: 110)
+        let allocatable = ResourceAmounts(cpu: 4_000, memory: 8 << 30, pods: 110)
         let nodes = (1...6).map {
             Node(name: "node-\($0)", allocatable: allocatable, kubeletVersion: Version("v1.35.0"))
         }
@@ -65,7 +65,7 @@ enum ShopCluster {
         let name = "\(app)-\(number)"
         var pod = Pod(id: PodID(namespace: "shop", name: name), uid: name, labels: ["app": app], node: node)
         (pod.owner, pod.workload) = (OwnerReference(kind: "ReplicaSet", name: app), id(app))
-        pod.requests = Resources(cpu: 500, memory: 1 << 30, pods: 1)
+        pod.requests = ResourceAmounts(cpu: 500, memory: 1 << 30, pods: 1)
         return pod
     }
 }

@@ -10,7 +10,7 @@ struct SimulatedClusterTests {
         let input = SimulationInput(cluster)
         return SimulatedCluster(
             input,
-            SimulationScenario(input, SimulationParameters(rates: .none), KeyedRandom(seed: 1))
+            SimulationScenario(input, SimulationParameters(rates: .none), KeyedRandomGenerator(seed: 1))
         )
     }
 
@@ -37,7 +37,7 @@ struct SimulatedClusterTests {
         let pod = try #require(simulated.pod("web-0"))
         let workload = simulated.input.workload[pod]
         simulated.changeBudgetRule(workload, to: .maxUnavailable(.count(0)))
-        #expect(simulated.evict(uid: "web-0") == .budgetSpent(message: "its budget is spent"))
+        #expect(simulated.evict(uid: "web-0") == .blockedByBudget(message: "its budget is spent"))
         let budget = simulated.snapshot.budgets.first { $0.id.name == "web" }
         #expect(budget?.rule == .maxUnavailable(.count(0)) && budget?.status?.disruptionsAllowed == 0)
         simulated.changeBudgetRule(workload, to: .maxUnavailable(.count(1)))
@@ -49,7 +49,7 @@ struct SimulatedClusterTests {
             ShopCluster.cluster(under: .minAvailable(.count(5)), apps: ["web", "db"])
         )
         let answers = [simulated.evict(uid: "web-0"), simulated.evict(uid: "db-0")]
-        #expect(answers == [.admitted, .budgetSpent(message: "its budget is spent")])
+        #expect(answers == [.admitted, .blockedByBudget(message: "its budget is spent")])
         _ = simulated.advance(to: SimulatedCluster.start + .seconds(3600))
         #expect(simulated.evict(uid: "db-0") == .admitted)
     }
@@ -67,7 +67,7 @@ struct SimulatedClusterTests {
         // `web-1` and `tool-0` are on node-3, and `web-0` is on node-1.
         let answers = [simulated.evict(uid: "web-1"), simulated.evict(uid: "tool-0")]
         let other = simulated.evict(uid: "web-0")
-        #expect(answers == [.admitted, .admitted] && other == .budgetSpent(message: "its budget is spent"))
+        #expect(answers == [.admitted, .admitted] && other == .blockedByBudget(message: "its budget is spent"))
         _ = simulated.advance(to: SimulatedCluster.start + .seconds(3600))
         #expect(simulated.evict(uid: "web-0") == .admitted)
     }
@@ -75,7 +75,7 @@ struct SimulatedClusterTests {
     @Test func `deleting a pod bypasses its PDB`() {
         var simulated = Self.simulatedCluster(ShopCluster.cluster(under: .maxUnavailable(.count(0)), apps: ["db"]))
         let answers = [simulated.evict(uid: "db-0"), simulated.delete(uid: "db-0"), simulated.delete(uid: "nobody")]
-        #expect(answers == [.budgetSpent(message: "its budget is spent"), .admitted, .gone])
+        #expect(answers == [.blockedByBudget(message: "its budget is spent"), .admitted, .gone])
     }
 
     @Test func `a pod whose volume is in one zone starts nowhere else`() {
@@ -143,7 +143,7 @@ struct SimulatedClusterTests {
         simulated.cordon(node, owner: nil)
         let cordon = simulated.cordon(node: "node-1", owner: "run-1")
         let uncordon = simulated.uncordon(node: "node-1", owner: "run-1")
-        #expect(cordon == .foreign(owner: nil) && uncordon == .foreign(owner: nil))
+        #expect(cordon == .cordonedByOther(owner: nil) && uncordon == .cordonedByOther(owner: nil))
         #expect(simulated.snapshot.node("node-1")?.unschedulable == true)
         let own = [simulated.cordon(node: "node-2", owner: "run-1"), simulated.cordon(node: "node-2", owner: "run-1")]
         #expect(own == [.cordoned, .alreadyOurs])

@@ -16,10 +16,11 @@ protocol HostContainerStopper: Sendable {
 /// - Parameters:
 ///   - host: the host's name in the swarm.
 ///   - address: the host's address in the swarm.
-package typealias HostRouteProvider = @Sendable (_ host: String, _ address: String?) async throws -> any DockerRoute
+package typealias HostRouteProvider =
+    @Sendable (_ host: String, _ address: String?) async throws -> any DockerConnectionRoute
 
 /// Connects to a host's Docker engine only when an operation needs it.
-struct LazyConnectingContainerStopper: HostContainerStopper {
+struct LazyContainerStopper: HostContainerStopper {
     let route: HostRouteProvider
 
     /// The timeout for stopping a container. It is longer than any sensible grace period, because the Docker engine

@@ -10,7 +10,7 @@ actor SwarmManagerClient: SwarmAPI {
     /// manager needs time too.
     static let defaultTimeout: Duration = .seconds(60)
 
-    private let routes: [any DockerRoute]
+    private let routes: [any DockerConnectionRoute]
     private let time: any WallClock
     private let onFailover: @Sendable (String) -> Void
     private var clients: [Int: Task<DockerClient, any Error>] = [:]
@@ -18,7 +18,7 @@ actor SwarmManagerClient: SwarmAPI {
     private var currentIndex = 0
 
     /// - Parameter onFailover: called with the reason when a manager is abandoned for another one.
-    init(_ routes: [any DockerRoute], time: any WallClock, onFailover: @escaping @Sendable (String) -> Void) {
+    init(_ routes: [any DockerConnectionRoute], time: any WallClock, onFailover: @escaping @Sendable (String) -> Void) {
         self.routes = routes
         self.time = time
         self.onFailover = onFailover

@@ -5,7 +5,7 @@ struct SwarmServiceMapper {
     private let service: SwarmService
     private let qualifiedName: PodID
     private let affinity: [NodeSelectorTerm]
-    private let requests: Resources
+    private let requests: ResourceAmounts
     private let moveStrategy: TaskMoveStrategy
     private let risks: [EvictionRisk]
 
@@ -15,7 +15,7 @@ struct SwarmServiceMapper {
         affinity = placement.affinity(of: service)
         moveStrategy = TaskMoveStrategy(of: service)
         let reserved = service.template["Resources"]["Reservations"]
-        var requests = Resources(
+        var requests = ResourceAmounts(
             cpu: reserved["NanoCPUs"].intValue / 1_000_000,
             memory: reserved["MemoryBytes"].intValue,
             pods: 1,
@@ -23,7 +23,7 @@ struct SwarmServiceMapper {
         )
         if service.maxReplicas > 0 { requests.extended[service.replicasResource] = 1 }
         self.requests = requests
-        risks = ServiceMoveRisks(service, affinity, nodes).risks
+        risks = TaskMoveRisks(service, affinity, nodes).risks
     }
 
     var workload: Workload {

@@ -47,7 +47,7 @@ struct SwarmSnapshotBuilder {
 
     private static func node(_ host: SwarmNode, _ state: SwarmState, _ limited: [SwarmService]) -> Node {
         let resources = host.json["Description"]["Resources"]
-        var allocatable = Resources(
+        var allocatable = ResourceAmounts(
             cpu: resources["NanoCPUs"].intValue / 1_000_000,
             memory: resources["MemoryBytes"].intValue,
             pods: maxTasks,

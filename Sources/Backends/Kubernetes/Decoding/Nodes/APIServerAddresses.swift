@@ -5,7 +5,7 @@ struct APIServerAddresses: Hashable {
     var name = ""
     private(set) var hosts: Set<String> = []
 
-    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+    init(json cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
         var head = ObjectMetadata()
         var addresses: Set<String> = []
         try cursor.object { cursor, key in

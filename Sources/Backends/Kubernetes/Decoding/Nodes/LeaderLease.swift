@@ -17,7 +17,7 @@ struct LeaderLease: Hashable {
 
     var isElection: Bool { id.namespace == "kube-system" && Self.components.contains(id.name) }
 
-    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+    init(json cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
         var head = ObjectMetadata()
         var name = ""
         try cursor.object { cursor, key in

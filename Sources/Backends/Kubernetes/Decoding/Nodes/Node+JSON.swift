@@ -3,11 +3,11 @@ import ClusterModel
 extension Node {
     init(json cursor: inout JSONCursor) throws {
         var images: Set<String>?
-        try self.init(json: &cursor, ParseCache(), &images)
+        try self.init(json: &cursor, JSONParseCache(), &images)
     }
 
     /// - Parameter images: receives the names of the node's images, or nil if its status has no list.
-    init(json cursor: inout JSONCursor, _ shared: ParseCache, _ images: inout Set<String>?) throws {
+    init(json cursor: inout JSONCursor, _ shared: JSONParseCache, _ images: inout Set<String>?) throws {
         var head = ObjectMetadata()
         self.init(name: "", ready: false, allocatable: .zero)
         var conditions: [String: String] = [:]
@@ -20,7 +20,7 @@ extension Node {
                 // Parse `managedFields` only if the node has Evenkeel's cordon owner annotation. The field is long, and
                 // most nodes do not have that annotation.
                 if head.annotations[Node.cordonOwnerAnnotation] != nil {
-                    isExternalCordon = try CordonFieldManagers(metadata: start).isExternalCordon
+                    isExternalCordon = try CordonOwnership(metadata: start).isExternalCordon
                 }
             case "spec": try readSpec(&cursor)
             case "status": try readStatus(&cursor, shared, &conditions, &images)
@@ -39,8 +39,8 @@ extension Node {
             taints: taints,
             conditions: conditions
         )
-        let hold = head.annotations[MaintenanceHold.annotation].map {
-            MaintenanceHold.parse($0, marker: MaintenanceHold.annotation)
+        let hold = head.annotations[MaintenanceHoldAnnotation.annotation].map {
+            MaintenanceHoldAnnotation.parse($0, marker: MaintenanceHoldAnnotation.annotation)
         }
         // Confirmed maintenance by another tool takes precedence. Next comes the hold annotation (`evenkeel.io/hold`),
         // and last a mere sign that an autoscaler may delete the node.
@@ -77,16 +77,16 @@ extension Node {
 
     private mutating func readStatus(
         _ cursor: inout JSONCursor,
-        _ shared: ParseCache,
+        _ shared: JSONParseCache,
         _ conditions: inout [String: String],
         _ images: inout Set<String>?
     ) throws {
-        var stated: Resources?
-        var capacity = Resources.zero
+        var stated: ResourceAmounts?
+        var capacity = ResourceAmounts.zero
         try cursor.object { cursor, key in
             switch key {
-            case "allocatable": stated = try shared.amounts.value(&cursor) { try Resources(json: &$0) }
-            case "capacity": capacity = try shared.amounts.value(&cursor) { try Resources(json: &$0) }
+            case "allocatable": stated = try shared.amounts.value(&cursor) { try ResourceAmounts(json: &$0) }
+            case "capacity": capacity = try shared.amounts.value(&cursor) { try ResourceAmounts(json: &$0) }
             case "conditions": try readConditions(&cursor, shared, &conditions)
             case "volumesAttached":
                 try cursor.array { cursor in
@@ -113,7 +113,7 @@ extension Node {
 
     private mutating func readConditions(
         _ cursor: inout JSONCursor,
-        _ shared: ParseCache,
+        _ shared: JSONParseCache,
         _ conditions: inout [String: String]
     ) throws {
         try StatusCondition.each(&cursor, shared) { condition in
@@ -127,8 +127,8 @@ extension Node {
             }
             let reason = condition.reason?.text ?? ""
             if !condition.isTrue {
-                if condition.name == EtcdVoteProblem.condition {
-                    voteProblem = EtcdVoteProblem(rawValue: reason) ?? .unhealthy
+                if condition.name == EtcdMemberProblem.condition {
+                    voteProblem = EtcdMemberProblem(rawValue: reason) ?? .unhealthy
                 }
                 return
             }

@@ -161,7 +161,7 @@ extension PreUpgradeClusterFacts {
 
     /// Finds IP addresses with leading zeros, such as `010.0.0.5`. Newer Kubernetes rejects them, because some programs
     /// read them as octal.
-    mutating func readAddresses(of type: ObjectType, json start: JSONCursor, to end: Int) {
+    mutating func readAddresses(of type: KubernetesObjectType, json start: JSONCursor, to end: Int) {
         guard Self.holdsPaddedAddress(start.bytes[start.offset..<end]) else { return }
         var (cursor, head) = (start, ObjectMetadata())
         tryOrLog { try cursor.object(at: "metadata") { try head.read(&$0, annotations: .none) } }
@@ -183,7 +183,7 @@ extension PreUpgradeClusterFacts {
 
     private mutating func addArguments(_ found: [ComponentArgument]) { arguments += found.compactMap(\.trimmed) }
 
-    private mutating func recordUse(_ habit: DeprecatedPodUsage, _ object: String) {
+    private mutating func recordUse(_ habit: DeprecatedPodFeature, _ object: String) {
         uses[habit.rawValue, default: []].insert(object)
     }
 }

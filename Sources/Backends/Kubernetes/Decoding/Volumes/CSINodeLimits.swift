@@ -7,7 +7,7 @@ struct CSINodeLimits: Hashable {
     var counts: [String: Int] = [:]
     var topologyKeys: Set<String> = []
 
-    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+    init(json cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
         var head = ObjectMetadata()
         try cursor.object { cursor, key in
             switch key {

@@ -27,7 +27,7 @@ struct PersistentVolumeClaim: Hashable {
         accessModes.isEmpty || accessModes.contains("ReadWriteMany") || id.name.hasPrefix(Self.firmwareClaimPrefix)
     }
 
-    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+    init(json cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
         var head = ObjectMetadata()
         var phase = ""
         id = ClaimID(namespace: "", name: "")
@@ -76,11 +76,11 @@ struct PersistentVolume: Hashable {
     /// The volume type, if some Kubernetes release removes the in-tree plugin for this type. Nil otherwise.
     var removedType: String?
     var isTerminating = false
-    var onlyReplica: Volume.SingleReplicaLocation?
+    var onlyReplica: Volume.UnreplicatedDataLocation?
     /// The number of replicas of a Longhorn volume.
     var replicas: Int?
 
-    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+    init(json cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
         var head = ObjectMetadata()
         try cursor.object { cursor, key in
             switch key {
@@ -96,7 +96,7 @@ struct PersistentVolume: Hashable {
 
     private mutating func readSpec(_ cursor: inout JSONCursor) throws {
         try cursor.object { cursor, key in
-            if try cursor.peek() == .object, ReleaseTable.kubernetes.removes(volume: key.text) {
+            if try cursor.peek() == .object, ReleaseChangeTable.kubernetes.removes(volume: key.text) {
                 removedType = key.text
             }
             switch key {
@@ -180,7 +180,7 @@ struct StorageClass: Hashable {
 
     static let defaultAnnotation = "storageclass.kubernetes.io/is-default-class"
 
-    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+    init(json cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
         var head = ObjectMetadata()
         try cursor.object { cursor, key in
             switch key {

@@ -8,7 +8,7 @@ struct CSIDriver {
     /// The value of `attachRequired`. Nil if it is not set.
     var attaches: Bool?
 
-    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+    init(json cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
         var head = ObjectMetadata()
         try cursor.object { cursor, key in
             switch key {
@@ -40,7 +40,7 @@ struct CSIStorageCapacity {
     /// The `nodeTopology` selector. Nil selects no node.
     var nodes: LabelSelector?
 
-    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+    init(json cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
         var head = ObjectMetadata()
         var limits: [Int64] = []
         try cursor.object { cursor, key in
@@ -67,7 +67,7 @@ struct CSIStorageCapacity {
 extension JSONCursor {
     /// Reads a quantity in whole units. Nil for null or an invalid quantity.
     mutating func quantity() throws -> Int64? {
-        try scalar().flatMap { QuantityParser.units($0) }.map { min(max(0, $0), Resources.maxAmount) }
+        try scalar().flatMap { QuantityParser.units($0) }.map { min(max(0, $0), ResourceAmounts.maxAmount) }
     }
 }
 
@@ -166,5 +166,5 @@ private struct EphemeralVolumeUsage {
 
 extension Int64 {
     /// Adds an amount, capped so that sums over a cluster cannot overflow.
-    fileprivate mutating func addCapped(by amount: Int64) { self = Swift.min(self + amount, Resources.maxAmount) }
+    fileprivate mutating func addCapped(by amount: Int64) { self = Swift.min(self + amount, ResourceAmounts.maxAmount) }
 }

@@ -6,7 +6,7 @@ struct ControllerIndex: Sendable {
     /// The current and earlier pod templates of StatefulSets, by ControllerRevision.
     var revisions: [PodID: PodTemplate] = [:]
     /// The requests that a VerticalPodAutoscaler recommends for a workload's next pod, summed over its containers.
-    private var recommended: [WorkloadID: Resources] = [:]
+    private var recommended: [WorkloadID: ResourceAmounts] = [:]
     /// The PodGroups whose pods are scheduled together but may stop one by one.
     private var independentPodGroups: Set<PodID> = []
     /// True if the cluster can resize pods in place, which is the default from Kubernetes 1.33.
@@ -123,7 +123,7 @@ struct ControllerIndex: Sendable {
     /// Deployment.
     ///
     /// - Parameter origin: the data with which the pod was created.
-    func resolveWorkload(_ pod: inout Pod, _ origin: PodSpecAtCreation) {
+    func resolveWorkload(_ pod: inout Pod, _ origin: OriginalPodSpec) {
         if !pod.evictionRisks.isEmpty, !independentPodGroups.isEmpty {
             pod.evictionRisks.removeAll {
                 if case .group(let group) = $0 { independentPodGroups.contains(group) } else { false }

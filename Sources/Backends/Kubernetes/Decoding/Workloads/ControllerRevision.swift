@@ -6,7 +6,7 @@ struct ControllerRevision: Hashable {
     /// Nil if the revision does not belong to a StatefulSet.
     var template: PodTemplate?
 
-    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+    init(json cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
         var head = ObjectMetadata()
         var data: JSONCursor?
         try cursor.object { cursor, key in

@@ -17,7 +17,7 @@ struct WorkloadController: Hashable {
     private var ownEvictionRisk: EvictionRisk?
     private var indexFailureLimit: JobIndexFailureLimit?
 
-    init(kind: String, json cursor: inout JSONCursor, _ shared: ParseCache = ParseCache()) throws {
+    init(kind: String, json cursor: inout JSONCursor, _ shared: JSONParseCache = JSONParseCache()) throws {
         var head = ObjectMetadata()
         var state = WorkloadControllerState(kind)
         let annotations = Self.annotations(of: kind)

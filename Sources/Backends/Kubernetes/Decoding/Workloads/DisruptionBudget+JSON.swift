@@ -2,7 +2,7 @@ import ClusterModel
 
 extension DisruptionBudget {
     /// - Parameter isBeta: true for `policy/v1beta1`, where an empty selector selects nothing.
-    init(json cursor: inout JSONCursor, isBeta: Bool, _ shared: ParseCache = ParseCache()) throws {
+    init(json cursor: inout JSONCursor, isBeta: Bool, _ shared: JSONParseCache = JSONParseCache()) throws {
         var head = ObjectMetadata()
         self.init(id: BudgetID(namespace: "", name: ""), selector: nil, rule: .minAvailable(.count(1)))
         var counted = RawPDBStatus()

@@ -5,7 +5,7 @@ struct HorizontalPodAutoscaler: Hashable {
     var name = ""
     var workload = WorkloadID(kind: "", namespace: "", name: "")
 
-    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+    init(json cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
         var (head, target) = (ObjectMetadata(), [String: String]())
         try cursor.object { cursor, key in
             switch key {

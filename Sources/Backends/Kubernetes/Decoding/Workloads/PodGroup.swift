@@ -6,7 +6,7 @@ struct PodGroup: Hashable {
     /// True if the disruption of one pod stops all pods of the group.
     var stopsTogether = false
 
-    init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
+    init(json cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
         var head = ObjectMetadata()
         try cursor.object { cursor, key in
             switch key {

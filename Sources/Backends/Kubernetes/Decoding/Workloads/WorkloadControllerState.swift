@@ -36,7 +36,7 @@ struct WorkloadControllerState {
     var indexFailureLimit: JobIndexFailureLimit? { job.indexFailureLimit(template) }
     var jobFailures: JobFailureCount? { kind == "Job" ? job.failures(of: template) : nil }
 
-    mutating func readSpec(_ cursor: inout JSONCursor, _ shared: ParseCache) throws {
+    mutating func readSpec(_ cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
         try cursor.object { cursor, key in
             switch key {
             case "replicas": replicas = try cursor.integer(in: 0...Int(Int32.max))

@@ -24,7 +24,8 @@ enum AnnotationAllowlist {
     private static let keysWithValues: Set<String> = Set(
         Pod.DoNotEvictAnnotation.allCases.map(\.rawValue) + ParsedPodSpec.groupAnnotations
             + [
-                Workload.moveAnnotation, MaintenanceHold.annotation, Node.cordonOwnerAnnotation, Node.machineAnnotation,
+                Workload.moveAnnotation, MaintenanceHoldAnnotation.annotation, Node.cordonOwnerAnnotation,
+                Node.machineAnnotation,
                 StorageClass.defaultAnnotation, JobFailureRules.failuresAnnotation,
             ]
     )

@@ -107,7 +107,7 @@ extension FieldAllowlist {
             "metadata": plainHead,
             "spec": .object([
                 "hard": .object(
-                    PodQuota.resources.mapValues { _ in FieldAllowlist.plain }.merging(containerLimits) { $1 }
+                    PodResourceQuota.resources.mapValues { _ in FieldAllowlist.plain }.merging(containerLimits) { $1 }
                 )
             ]),
             "status": .object(["used": .object(containerLimits)]),
@@ -209,7 +209,7 @@ extension FieldAllowlist {
             ]),
         ]
         let kinds =
-            ["local", "hostPath", "nfs"] + InTreeVolumes.fields.map(\.field) + ReleaseTable.kubernetes.volumeKinds
+            ["local", "hostPath", "nfs"] + InTreeVolumes.fields.map(\.field) + ReleaseChangeTable.kubernetes.volumeKinds
         for kind in kinds { spec[kind] = .presence }
         spec["nfs"] = .object(["server": .name])
         return ["metadata": labelledHead, "spec": .object(spec)]

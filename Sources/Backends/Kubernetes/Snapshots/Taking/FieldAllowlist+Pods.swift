@@ -67,9 +67,9 @@ extension FieldAllowlist {
             "name": .name, "emptyDir": .emptyDir(.object(["medium": .plain])), "ephemeral": .presence,
             "hostPath": .presence, "persistentVolumeClaim": .object(["claimName": .name]),
         ]
-        for kind in ReleaseTable.kubernetes.volumeKinds { members[kind] = .presence }
+        for kind in ReleaseChangeTable.kubernetes.volumeKinds { members[kind] = .presence }
         for (field, disk) in InTreeVolumes.fields { members[field] = .object([disk: .name]) }
-        for (kind, fields) in NodeExclusiveInlineVolume.kinds {
+        for (kind, fields) in ExclusiveInlineVolume.kinds {
             let names = fields.map { ($0, FieldAllowlist.name) } + [("readOnly", FieldAllowlist.plain)]
             members[kind] = .object(Dictionary(uniqueKeysWithValues: names))
         }

@@ -37,5 +37,5 @@ indirect enum FieldAllowlist: Sendable {
     case object([String: FieldAllowlist])
     /// An object of which these members are kept. If Evenkeel does not know a member at all, the member's name is kept
     /// too, because the member may affect scheduling.
-    case strict([String: FieldAllowlist], knowing: FieldNameSet)
+    case strict([String: FieldAllowlist], knowing: JSONFieldNameSet)
 }

@@ -21,7 +21,7 @@ struct FilteredJSONWriter {
     ///   - duties: the control plane components that a pod runs; nil if it cannot run any.
     ///   - hostFolder: the `hostPath` folder in which a pod stores data.
     mutating func write(
-        _ type: ObjectType,
+        _ type: KubernetesObjectType,
         writtenAs: String?,
         duties: String? = nil,
         hostFolder: String? = nil,
@@ -90,7 +90,7 @@ struct FilteredJSONWriter {
 extension FilteredJSONWriter {
     private mutating func copyObject(
         _ members: [String: FieldAllowlist],
-        knowing known: FieldNameSet?,
+        knowing known: JSONFieldNameSet?,
         _ cursor: inout JSONCursor
     ) throws {
         let outer = pairKey
@@ -114,7 +114,7 @@ extension FilteredJSONWriter {
     /// Copies an object's members. A null is omitted like a missing member.
     private mutating func copyMembers(
         _ members: [String: FieldAllowlist],
-        knowing known: FieldNameSet?,
+        knowing known: JSONFieldNameSet?,
         _ cursor: inout JSONCursor,
         isFirst: Bool
     ) throws {
@@ -199,7 +199,7 @@ extension FilteredJSONWriter {
     }
 
     private static let conditions: Set<String> = JobFailureRules.terminalConditions.union([
-        "Ready", "PodResizePending", "DisruptionAllowed", "ReplicaFailure", EtcdVoteProblem.condition,
+        "Ready", "PodResizePending", "DisruptionAllowed", "ReplicaFailure", EtcdMemberProblem.condition,
     ])
     private static let condition: [String: FieldAllowlist] = [
         "type": .plain, "status": .plain, "reason": .plain, "lastTransitionTime": .plain,

@@ -20,7 +20,7 @@ package struct KubernetesSnapshot: PortableSnapshot {
     package var namesReplacedAt: Instant?
     package let cluster: Cluster
 
-    init(_ collector: consuming ObjectCollector) {
+    init(_ collector: consuming KubernetesObjectCollector) {
         objects = collector.keptObjects ?? SnapshotObjects()
         kinds = collector.kinds
         notes = collector.notes

@@ -35,7 +35,7 @@ final class NameAnonymizer {
         let sorted = unknownWords.sorted()
         var width = max(3, String(sorted.count).count)
         repeat {
-            words = AliasGenerator.aliases(of: sorted, width: width)
+            words = AnonymousNameGenerator.aliases(of: sorted, width: width)
             width += 1
         } while !unknownWords.isDisjoint(with: words.values)
         unknownWords = []
@@ -54,7 +54,7 @@ final class NameAnonymizer {
         var alias = String(start)
         var rest = text[start.endIndex...]
         while let first = rest.first {
-            if let program = ComponentRequiredForDrain.publicName(atStartOf: rest) {
+            if let program = DrainDependency.publicName(atStartOf: rest) {
                 alias += program
                 rest = rest.dropFirst(program.count)
                 continue
@@ -81,8 +81,10 @@ final class NameAnonymizer {
 extension NameAnonymizer {
     /// Anonymizes a label, taint or topology key. Keys that Kubernetes and common tools define are kept.
     func key(_ key: String) -> String {
-        if WellKnownKeys.contains(key) || resources.contains(key) { return key }
-        guard let slash = key.firstIndex(of: "/"), WellKnownKeys.userNamedDomains.contains(String(key[..<slash])) else {
+        if WellKnownMetadataKeys.contains(key) || resources.contains(key) { return key }
+        guard let slash = key.firstIndex(of: "/"),
+            WellKnownMetadataKeys.userNamedDomains.contains(String(key[..<slash]))
+        else {
             return name(key)
         }
         return String(key[...slash]) + name(String(key[key.index(after: slash)...]))
@@ -100,7 +102,7 @@ extension NameAnonymizer {
         if key == KuredLock.annotation { return AnnotationAllowlist.lock(on: KuredLock.nodes(in: text).map(name)) }
         // The value of a hold annotation (`evenkeel.io/hold`) starts with an expiry time. That time is not a name, so
         // it is not anonymized.
-        let moment = key == MaintenanceHold.annotation ? String(text.prefix { $0 != " " }) : ""
+        let moment = key == MaintenanceHoldAnnotation.annotation ? String(text.prefix { $0 != " " }) : ""
         return Instant(deadline: moment) == nil ? name(text) : moment + name(String(text.dropFirst(moment.count)))
     }
 

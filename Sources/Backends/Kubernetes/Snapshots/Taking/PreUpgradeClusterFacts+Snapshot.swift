@@ -15,7 +15,7 @@ extension PreUpgradeClusterFacts {
         let addOns = addOns.map {
             object([("name", $0.name), ("release", $0.release?.description), ("shippedBy", $0.shippedBy)])
         }
-        let reasons = object(SeparatelyFetchedData.allCases.map { ($0.rawValue, unreadParts[$0]) })
+        let reasons = object(ExtraAPIQuery.allCases.map { ($0.rawValue, unreadParts[$0]) })
         let unread = unreadParts.isEmpty ? "" : ",\"unread\":\(reasons)"
         let uses = uses.filter { $0.key.contains(" ") }.sorted { $0.key < $1.key }
             .map { "\(quoted($0.key)):\(list($0.value.sorted().map(quoted)))" }
@@ -53,7 +53,7 @@ extension PreUpgradeClusterFacts {
                 }
             case "unread":
                 let reasons = try cursor.map()
-                for part in SeparatelyFetchedData.allCases { unreadParts[part] = reasons[part.rawValue] }
+                for part in ExtraAPIQuery.allCases { unreadParts[part] = reasons[part.rawValue] }
             case "uses": try cursor.object { uses[$1.text] = Set(try $0.strings()) }
             case "seenNodes": inspectedNodes = Set(try cursor.strings())
             case "isOfKubeadm": isKubeadm = try cursor.boolean()

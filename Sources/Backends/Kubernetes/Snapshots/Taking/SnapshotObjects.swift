@@ -17,13 +17,18 @@ struct SnapshotObjects: Sendable {
     ///   - version: the API version of the object's manifest; nil if unknown.
     ///   - pod: the parsed pod, if the object is a pod. Supplies facts that come from container fields which the
     ///     snapshot omits.
-    mutating func add(_ type: ObjectType, writtenAs version: String?, _ pod: Pod?, _ cursor: JSONCursor) throws {
+    mutating func add(
+        _ type: KubernetesObjectType,
+        writtenAs version: String?,
+        _ pod: Pod?,
+        _ cursor: JSONCursor
+    ) throws {
         var cursor = cursor
         var writer = FilteredJSONWriter()
         let old = version.flatMap { Self.mayBeRemoved($0) ? $0 : nil }
         if type.isKnown {
             guard try Self.isRelevant(type, cursor) else { return }
-            let isIdle = try ObjectType.controllers.contains(type.kind) && Self.isScaledToZero(cursor)
+            let isIdle = try KubernetesObjectType.controllers.contains(type.kind) && Self.isScaledToZero(cursor)
             let other = old == type.apiVersion ? nil : old
             let members = FieldAllowlist.members(of: type.kind, isIdle: isIdle)
             let (duties, folder) = (pod?.components?.text, pod?.hostFolder)
@@ -31,7 +36,7 @@ struct SnapshotObjects: Sendable {
             try writer.write(type, writtenAs: other, duties: duties, hostFolder: folder, members, &cursor)
         } else {
             guard let old else { return }
-            let type = ObjectType(kind: type.kind, apiVersion: old)
+            let type = KubernetesObjectType(kind: type.kind, apiVersion: old)
             try writer.write(type, writtenAs: nil, FieldAllowlist.nameOnly, &cursor)
         }
         append(writer.json)
@@ -45,14 +50,14 @@ struct SnapshotObjects: Sendable {
     }
 
     /// True if the object is worth keeping. A cluster has thousands of objects of some kinds, and few of them matter.
-    private static func isRelevant(_ type: ObjectType, _ cursor: JSONCursor) throws -> Bool {
+    private static func isRelevant(_ type: KubernetesObjectType, _ cursor: JSONCursor) throws -> Bool {
         var ahead = cursor
         switch type.kind {
         case "Lease":
-            let lease = try LeaderLease(json: &ahead, ParseCache())
+            let lease = try LeaderLease(json: &ahead, JSONParseCache())
             return lease.isElection || lease.apiHost != nil
-        case "ResourceQuota": return try PodQuota(json: &ahead, ParseCache()).mayRefusePods
-        case "Endpoints", "EndpointSlice": return try !APIServerAddresses(json: &ahead, ParseCache()).hosts.isEmpty
+        case "ResourceQuota": return try PodResourceQuota(json: &ahead, JSONParseCache()).mayRefusePods
+        case "Endpoints", "EndpointSlice": return try !APIServerAddresses(json: &ahead, JSONParseCache()).hosts.isEmpty
         case "ControllerRevision":
             var head = ObjectMetadata()
             try ahead.object(at: "metadata") { try head.read(&$0, annotations: .none) }
@@ -94,7 +99,7 @@ extension SnapshotObjects {
     ) throws {
         var ahead = cursor
         let fields = try ahead.map()
-        let type = ObjectType(kind: fields["kind"] ?? "", apiVersion: fields["apiVersion"] ?? "")
+        let type = KubernetesObjectType(kind: fields["kind"] ?? "", apiVersion: fields["apiVersion"] ?? "")
         if type.kind == "Pod" {
             var head = ObjectMetadata()
             var pod = cursor

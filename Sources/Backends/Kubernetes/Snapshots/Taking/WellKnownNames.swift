@@ -49,7 +49,7 @@ enum WellKnownNames {
 
 /// Generates aliases that sort in the same order as the words that they replace. The order relative to words that are
 /// not anonymized stays the same too.
-enum AliasGenerator {
+enum AnonymousNameGenerator {
     /// - Parameter words: the words to replace, sorted.
     static func aliases(of words: [String], width: Int) -> [String: String] {
         var aliases: [String: String] = [:]

@@ -6,18 +6,18 @@ import Planning
 /// The results of the preflight checks that ran on the nodes over SSH, as findings for a plan.
 struct MachinePreflightFindings: Sendable {
     private(set) var findings: [Finding] = []
-    private(set) var requiredFiles: [RequiredFile] = []
+    private(set) var requiredFiles: [RequiredPlaybookArtifact] = []
 
     /// - Parameter results: the preflight results, by node name.
     init(_ results: [String: PlaybookPreflightResult], of playbook: Playbook, in cluster: Cluster) {
-        var required: [RequiredFile: RequiredFile] = [:]
+        var required: [RequiredPlaybookArtifact: RequiredPlaybookArtifact] = [:]
         for (node, result) in results.sorted(by: { $0.key < $1.key }) {
             findings += result.findings.map { Finding($0, on: node) }
             findings += Self.missing(result.items, on: node, playbook)
             let architecture = cluster.node(node)?.architecture
             for item in result.items {
                 let version = item.version.isEmpty ? nil : item.version
-                let key = RequiredFile(
+                let key = RequiredPlaybookArtifact(
                     kind: item.kind.rawValue,
                     name: item.name,
                     version: version,

@@ -7,13 +7,14 @@ import Planning
 /// The checks of `plan --ssh`: logs in to every node, and runs the playbook's preflight checks on it.
 struct PlanPreflight: Sendable {
     private let access: SSHAccessResolver
-    private let become: SSHSettings.Become
+    private let become: SSHSettings.PrivilegeEscalation
     private let sudoPassword: String?
     private let asksNeeded: Bool
 
     /// - Parameter asksNeeded: true to first run the playbook's `needed` script, which finds nodes that need no
     ///   maintenance. False if that script has already run.
-    init(_ access: SSHAccessResolver, become: SSHSettings.Become, sudoPassword: String?, asksNeeded: Bool) {
+    init(_ access: SSHAccessResolver, become: SSHSettings.PrivilegeEscalation, sudoPassword: String?, asksNeeded: Bool)
+    {
         (self.access, self.become, self.sudoPassword, self.asksNeeded) = (access, become, sudoPassword, asksNeeded)
     }
 
@@ -29,10 +30,10 @@ struct PlanPreflight: Sendable {
         everything.waves = Self.waves(of: draft, in: cluster)
         let login = Playbook(
             name: "login",
-            stages: [PlaybookStepsForRoles(steps: [PlaybookStep(name: "login", run: "true")])]
+            stages: [RoleSpecificSteps(steps: [PlaybookStep(name: "login", run: "true")])]
         )
         let work = playbook?.work ?? PlaybookWithInputs(playbook: login, inputs: [:])
-        let machines = try await PlannedNodeSSHAccess(
+        let machines = try await SSHAccessForPlan(
             everything,
             work,
             in: cluster,

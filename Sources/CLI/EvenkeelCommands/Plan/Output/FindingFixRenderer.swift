@@ -18,11 +18,11 @@ struct FindingFixRenderer {
     ///
     /// - Parameter mayOmitWords: true if the advice may be shortened to its shell command, because the command is safe
     ///   without the explanation.
-    func summary(_ prefixes: [String], _ style: TextLayoutOptions, mayOmitWords: Bool) -> [String] {
+    func summary(_ prefixes: [String], _ style: TextLayoutOptions, mayOmitExplanation: Bool) -> [String] {
         if let line = prefixes.map({ $0 + fullText }).first(where: { TerminalText.width($0) <= style.width }) {
             return [line]
         }
-        if let command, mayOmitWords { return ["Fix: \(command)"] }
+        if let command, mayOmitExplanation { return ["Fix: \(command)"] }
         return lines(style, first: "Fix: ", rest: "     ")
     }
 
@@ -31,8 +31,8 @@ struct FindingFixRenderer {
     }
 
     private func lines(_ style: TextLayoutOptions, first: String, rest: String) -> [String] {
-        let words = String(fullText.dropLast(command.map { $0.count + 1 } ?? 0))
-        let text = TextWrapper.lines(words, width: style.textWidth, first: first, rest: rest)
+        let explanation = String(fullText.dropLast(command.map { $0.count + 1 } ?? 0))
+        let text = TextWrapper.lines(explanation, width: style.textWidth, first: first, rest: rest)
         guard let command else { return text }
         if text.count == 1, TerminalText.width("\(text[0]) \(command)") <= style.textWidth {
             return ["\(text[0]) \(command)"]

@@ -9,7 +9,7 @@ struct NodeExplanationRenderer {
     func text(_ style: TextLayoutOptions) -> String {
         var style = style
         style.isVerbose = true
-        let obstacles = [BlockedNodeCausesRenderer(explanation.findings).lines(style)]
+        let obstacles = [DrainObstacleRenderer(explanation.findings).lines(style)]
         let effects = PlanWarningsRenderer(explanation.findings, isVerbose: true).paragraphs(style)
         let findings = (obstacles + effects).filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }
         if explanation.assignments.isEmpty { return ([notPlannedText] + findings).joined(separator: "\n\n") }

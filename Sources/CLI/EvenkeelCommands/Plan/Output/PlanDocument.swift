@@ -78,7 +78,7 @@ extension PlanDocument {
     private static let lengthOfMove = 160
 
     /// Appends the moves piece by piece, because interpolation would allocate a dozen strings for each move.
-    private static func add(_ moves: [PlannedMove], to text: inout String) {
+    private static func add(_ moves: [PlannedPodMove], to text: inout String) {
         for (index, move) in moves.enumerated() {
             text += "        {\n          \"from\" : \""
             text += move.from
@@ -110,7 +110,7 @@ struct PlanNotes: Codable {
     /// are no objectives.
     var objectives: [ErrorBudgetForecast]?
     /// The maintenance windows that the waves need if the run starts at once. Nil if maintenance is always allowed.
-    var windows: [PlannedWindow]?
+    var windows: [PlannedMaintenanceWindow]?
     /// The metadata that the replacement node gets from the old node, such as `label pool=gpu`.
     var inherited: [String]?
     /// The expected result of rebalancing after the last wave. Nil if there is no rebalancing.
@@ -123,7 +123,7 @@ struct PlanNotes: Codable {
     /// Whether the nodes' machines were checked over SSH during planning. Nil in plans of earlier releases.
     var machinesChecked: Bool?
     /// The files and images that the playbook needs, as reported by the nodes.
-    var requiredFiles: [RequiredFile]?
+    var requiredFiles: [RequiredPlaybookArtifact]?
     /// The name of a built-in playbook to suggest to the user, if the plan has no playbook.
     var suggestedPlaybook: String?
     /// The nodes on which the playbook's `needed` script has found nothing to do.
@@ -142,7 +142,7 @@ struct PlanNotes: Codable {
 }
 
 /// A maintenance window that a run needs.
-struct PlannedWindow: Codable {
+struct PlannedMaintenanceWindow: Codable {
     /// The time at which the maintenance window opens, as RFC 3339 in UTC.
     var opens: String
     var closes: String
@@ -165,7 +165,7 @@ extension PlanNotes {
     ) throws {
         let objectives = ErrorBudgetForecast.of(plan, settings, on: cluster, measured)
         self.objectives = objectives.isEmpty ? nil : objectives
-        windows = try PlannedWindow.all(plan, settings, on: cluster, estimates)
+        windows = try PlannedMaintenanceWindow.all(plan, settings, on: cluster, estimates)
         if case .replace(let name, let replacementNode?) = plan.request.purpose, !plan.waves.isEmpty {
             inherited = cluster.node(name).flatMap { node in
                 cluster.node(replacementNode).map { cluster.metadataToCopy(of: node).missing(on: $0).lines }
@@ -211,7 +211,7 @@ extension ErrorBudgetForecast {
         let forecast = PlanForecast(plan, on: cluster, estimates)
         let labels = cluster.labelsOfWorkloads
         return settings.objectives.compactMap {
-            ErrorBudgetForecast(NamedObjective($0, labels: labels), forecast, in: cluster)
+            ErrorBudgetForecast(WorkloadSLO($0, labels: labels), forecast, in: cluster)
         }
     }
 }

@@ -151,8 +151,9 @@ struct PlanSummaryRenderer {
     private var statistics: LocalizableMessage {
         if plan.waves.isEmpty { return "Nothing has been changed." }
         let totals = plan.totals
-        let most = plan.waves.map(\.nodes.count).max() ?? 1
-        let size: LocalizableMessage = most > 1 && plan.waves.count > 1 ? " of up to \(most) nodes" : ""
+        let largestWaveSize = plan.waves.map(\.nodes.count).max() ?? 1
+        let size: LocalizableMessage =
+            largestWaveSize > 1 && plan.waves.count > 1 ? " of up to \(largestWaveSize) nodes" : ""
         // Count the pods that fit on no other node. These pods are down until their node is back.
         let waiting = plan.waves.lazy.flatMap(\.moves).count { $0.from == $0.to }
         let moving = totals.evictions - waiting
@@ -168,7 +169,7 @@ struct PlanSummaryRenderer {
 extension TimeEstimate {
     /// The range as text, such as `2 min to 10 min`.
     var text: String {
-        let (least, most) = (DurationFormatter.text(.seconds(low)), DurationFormatter.text(.seconds(high)))
-        return least == most ? least : "\(least) to \(most)"
+        let (least, largestWaveSize) = (DurationFormatter.text(.seconds(low)), DurationFormatter.text(.seconds(high)))
+        return least == largestWaveSize ? least : "\(least) to \(largestWaveSize)"
     }
 }

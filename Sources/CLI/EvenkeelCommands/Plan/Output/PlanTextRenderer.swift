@@ -31,7 +31,7 @@ struct PlanTextRenderer {
 
     var text: String {
         let answer = PlanSummaryRenderer(plan, notes)
-        let obstacles = BlockedNodeCausesRenderer(plan.findings, terms)
+        let obstacles = DrainObstacleRenderer(plan.findings, terms)
         let effects = PlanWarningsRenderer(plan.findings, in: plan.waves, isVerbose: style.isVerbose, terms)
         var parts = [answer.lines(style), obstacles.lines(style), notes.requiredFiles?.lines(style) ?? []]
         parts += effects.paragraphs(style)

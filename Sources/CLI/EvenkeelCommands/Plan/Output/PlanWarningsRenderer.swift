@@ -5,12 +5,12 @@ import Reporting
 /// Renders a plan's warnings and notes, with one paragraph for each kind of finding.
 struct PlanWarningsRenderer {
     private let groups: [FindingGroup]
-    private let waves: [PodLeavingNode: Int]
+    private let waves: [EvictionKey: Int]
     private let terms: OrchestratorWording
 
     /// Identifies the eviction of a pod from a node. If the node is nil, it stands for the pod's first eviction in the
     /// plan.
-    private struct PodLeavingNode: Hashable {
+    private struct EvictionKey: Hashable {
         var pod: PodID
         var node: String?
     }
@@ -66,11 +66,11 @@ struct PlanWarningsRenderer {
 
     /// Returns the number of the wave that first evicts each pod from each node. A pod may be evicted more than once in
     /// a plan.
-    private static func departures(of pods: Set<PodID>, in planned: [Wave]) -> [PodLeavingNode: Int] {
-        var waves: [PodLeavingNode: Int] = [:]
+    private static func departures(of pods: Set<PodID>, in planned: [Wave]) -> [EvictionKey: Int] {
+        var waves: [EvictionKey: Int] = [:]
         for wave in pods.isEmpty ? [] : planned {
             for move in wave.moves where pods.contains(move.pod) {
-                let departures = [PodLeavingNode(pod: move.pod, node: move.from), PodLeavingNode(pod: move.pod)]
+                let departures = [EvictionKey(pod: move.pod, node: move.from), EvictionKey(pod: move.pod)]
                 for departure in departures where waves[departure] == nil { waves[departure] = wave.number }
             }
         }
@@ -80,7 +80,7 @@ struct PlanWarningsRenderer {
     /// Returns the wave in which the finding's pod leaves the finding's node.
     private func wave(of finding: Finding) -> Int? {
         guard let pod = finding.pod else { return nil }
-        return waves[PodLeavingNode(pod: pod, node: finding.node)] ?? waves[PodLeavingNode(pod: pod)]
+        return waves[EvictionKey(pod: pod, node: finding.node)] ?? waves[EvictionKey(pod: pod)]
     }
 
     /// Returns the sort rank of a finding. Findings with the greatest impact on users come first.

@@ -3,12 +3,12 @@ import Planning
 
 /// Lists exactly what a plan runs on its nodes, for review: the full playbook and its inputs.
 struct PlaybookListing: Sendable {
-    private let playbook: AttachedPlaybook
+    private let playbook: EmbeddedPlaybook
     private let hasFunctions: Bool
 
     /// - Parameter hasFunctions: if false, the files of shell functions that the playbook includes are listed only by
     ///   name, because they are long.
-    init(_ playbook: AttachedPlaybook, hasFunctions: Bool = true) {
+    init(_ playbook: EmbeddedPlaybook, hasFunctions: Bool = true) {
         (self.playbook, self.hasFunctions) = (playbook, hasFunctions)
     }
 

@@ -28,7 +28,7 @@ struct WaveMovesRenderer {
             + (moves.isEmpty ? ["  no \(terms.pod) moves"] : moves) + budgets
     }
 
-    private func destination(_ move: PlannedMove) -> String {
+    private func destination(_ move: PlannedPodMove) -> String {
         if move.to != move.from { return move.to }
         return lost.contains(move.pod) ? "nowhere: nothing recreates it (waived)" : "waits for \(move.from)"
     }

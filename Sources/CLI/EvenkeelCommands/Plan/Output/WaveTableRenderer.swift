@@ -86,8 +86,8 @@ struct WaveTableRenderer {
         let canary = wave.isCanary ? "canary, watched for \(soak)" : nil
         let tightest = wave.budgets.min { ($0.headroom(in: wave), $0.budget) < ($1.headroom(in: wave), $1.budget) }
         let budget = tightest.map { "\($0.budget): \($0.allowed.counted(terms.pod)) at a time" }
-        let words = [canary, budget].compactMap(\.self)
-        if !words.isEmpty { return words.joined(separator: "; ") }
+        let notes = [canary, budget].compactMap(\.self)
+        if !notes.isEmpty { return notes.joined(separator: "; ") }
         return wave.moves.isEmpty && wave.nodes.count == 1 && wave.reason == Wave.controlPlaneReason ? wave.reason : "-"
     }
 
@@ -102,7 +102,7 @@ struct WaveTableRenderer {
     }
 }
 
-extension WaveDisruptionBudgetUsage {
+extension DisruptionBudgetUsage {
     /// Returns how many more evictions the PDB would allow in this wave.
     func headroom(in wave: Wave) -> Int { allowed * wave.rounds - evictions }
 }

@@ -90,7 +90,7 @@ struct HookRunner: Sendable {
     ) {
         (self.run, self.time, self.waitForStop, self.note) = (run, time, waitForStop, note)
         self.waves = waves
-        let delivery = HookDelivery(time: time, authorities: authorities, note: note)
+        let delivery = HookSender(time: time, authorities: authorities, note: note)
         outboxes = hooks.map { hook in
             (
                 moments: hook.triggers,
@@ -163,7 +163,7 @@ extension RunEvent {
     /// The hook trigger that corresponds to this run event. Nil if hooks are not notified of the event.
     fileprivate var hookEvent: HookSettings.Trigger? {
         switch self {
-        case .takenUp: .started
+        case .sessionStarted: .started
         case .waveAdmitted: .waveStarted
         case .waveFinished: .waveFinished
         case .cordoned: .nodeStarted

@@ -8,7 +8,7 @@ struct MaintenanceHooks: Sendable {
     /// URL is often a secret and must not be stored.
     private let hooks: [(key: String, settings: HookSettings)]
     private let cluster: String
-    private let delivery: HookDelivery
+    private let delivery: HookSender
 
     /// - Parameter note: prints a message to the terminal or the log.
     init(
@@ -21,7 +21,7 @@ struct MaintenanceHooks: Sendable {
             let earlier = settings.hooks[..<index].count { $0.target == hook.target }
             return ("\(LoadedPlan.digest(of: hook.target.identity).prefix(12))-\(earlier)", hook)
         }
-        delivery = HookDelivery(time: time, authorities: settings.ca, note: note)
+        delivery = HookSender(time: time, authorities: settings.ca, note: note)
         self.cluster = cluster
     }
 

@@ -57,7 +57,7 @@ struct RunLogFormatter {
         switch event {
         case .cordoned, .verified, .evictionAdmitted, .podStarted(_, nil): return true
         case .prepared(_, let steps): return steps.isEmpty
-        case .evictionRefused, .drained, .rebooting, .joined: return scope == .nodesInTable
+        case .evictionRefused, .drained, .rebooting, .startedEarly: return scope == .nodesInTable
         case .nodeNotReady(_, _, let inMaintenance): return scope == .nodesInTable && inMaintenance
         case .stepFinished(_, _, let report): return scope == .nodesInTable && report.outcome != .failed
         default: return false
@@ -75,7 +75,7 @@ struct RunLogFormatter {
         case .waveAdmitted(let wave, _): "wave \(wave): checked on the live cluster, starts now"
         case .replanned(let reason, let waves):
             "new plan for the last \(Set(waves.flatMap(\.nodes)).count.counted("node")) (this is normal): \(reason)"
-        case .joined(let node, _): "\(node): checked on the live cluster, starts beside the others"
+        case .startedEarly(let node, _): "\(node): checked on the live cluster, starts beside the others"
         case .prepared(let node, let steps):
             "\(node): prepared" + steps.namesOfDone
         case .cordoned(let node): "\(node): cordoned"
@@ -97,11 +97,11 @@ struct RunLogFormatter {
         case .uncordoned(let node): "\(node): uncordoned, back in service"
         case .retired(let node): "\(node): left service for good, and stays cordoned"
         case .deleted(let node): "\(node): left service for good, and its Node object is deleted"
-        case .inherited(let node, let replacementNode, let gained):
+        case .metadataCopied(let node, let replacementNode, let gained):
             "\(node): \(replacementNode) has its labels, taints and annotations"
                 + (gained.isEmpty ? " already" : " now: \(gained.joined(separator: ", "))")
-        case .declaredOff(let node, let proof): "\(node): its machine is off, \(proof)"
-        case .memberRemoved(let node, let member): "\(node): its member of etcd is removed: \(member)"
+        case .declaredPoweredOff(let node, let proof): "\(node): its machine is off, \(proof)"
+        case .etcdMemberRemoved(let node, let member): "\(node): its member of etcd is removed: \(member)"
         case .evacuated(let node): "\(node): its pods are removed without its machine"
         case .waveFinished(let wave): "wave \(wave): done, all workloads are healthy"
         case .nodeFailed(let node, let phase, let reason): "\(node): FAILED while \(phase.text): \(reason)"
@@ -110,7 +110,7 @@ struct RunLogFormatter {
         case .nodeNotReady(let node, let message, inMaintenance: false):
             "\(node): turned NotReady: \(message ?? "no reason is given")"
         case .nodeReadyAgain(let node): "\(node): Ready again"
-        case .skipWanted(let node, let user): "\(node): \(user) wants the run to continue without it"
+        case .skipRequested(let node, let user): "\(node): \(user) wants the run to continue without it"
         case .stopRequested(.service, _): "its service asks the run to stop"
         case .stopRequested(_, let user?): "\(user) pauses the run"
         case .interrupted: "interrupted: nothing new starts"
@@ -121,16 +121,16 @@ struct RunLogFormatter {
             problem.map {
                 "the scheduler is asked to avoid \(nodes.count.counted("node")) that still wait for maintenance, but \($0)"
             }
-        case .takenUp(let session): "started by \(session.user) (process \(session.process))"
-        case .hurried: "interrupted again: each node stops after its present step"
+        case .sessionStarted(let session): "started by \(session.user) (process \(session.process))"
+        case .quickStopRequested: "interrupted again: each node stops after its present step"
         case .aborting(let user): "aborted by \(user): nodes return to service if that is safe"
         case .undone(let node, _, let report): "\(node): \(report.name): \(report.failure ?? "taken back")"
-        case .left(let node, let reason): "\(node): stays cordoned: \(reason)"
+        case .leftCordoned(let node, let reason): "\(node): stays cordoned: \(reason)"
         case .aborted: "aborted: the run is over"
         case .skipped(let node, let reason, _): "\(node): skipped: \(reason)"
         case .drifted(let reason): reason
-        case .gateOpened(let gate, let position): "gate \u{201C}\(gate)\u{201D} is open \(Self.gateText(position))"
-        case .gateClosed(let gate, let position, let reason):
+        case .gatePassed(let gate, let position): "gate \u{201C}\(gate)\u{201D} is open \(Self.gateText(position))"
+        case .gateFailed(let gate, let position, let reason):
             "gate \u{201C}\(gate)\u{201D} stays closed \(Self.gateText(position)): \(reason)"
         case .relocating(let relocation, _): "\(relocation.node): \(relocation.pod) moves to an emptier node"
         case .rebalanced(let sum): sum.text
@@ -138,16 +138,16 @@ struct RunLogFormatter {
         }
     }
 
-    private static func gateText(_ position: GatePointInRun) -> String {
+    private static func gateText(_ position: HealthGateTrigger) -> String {
         switch position {
-        case .campaign: "before the campaign"
+        case .start: "before the campaign"
         case .wave(let number): "before wave \(number)"
         case .node(let node): "for \(node)"
         case .end: "at the end"
         }
     }
 
-    private func step(_ report: StepReport, on node: String) -> String {
+    private func step(_ report: PlaybookStepResult, on node: String) -> String {
         switch report.outcome {
         case .done: "\(node): \(report.name): done"
         case .alreadyDone: "\(node): \(report.name): nothing to do"
@@ -164,7 +164,7 @@ struct RunLogFormatter {
         }
     }
 
-    private func output(of report: StepReport, on node: String) -> [String] {
+    private func output(of report: PlaybookStepResult, on node: String) -> [String] {
         report.output.split(separator: "\n").map { "\(node): \(report.name) | \($0)" }
     }
 
@@ -194,7 +194,7 @@ struct RunLogFormatter {
     }
 }
 
-extension [StepReport] {
+extension [PlaybookStepResult] {
     /// The names of the steps that did work, as `: fetch, check`. Each name appears only once, although an upgrade
     /// repeats its preparation steps for every minor version.
     fileprivate var namesOfDone: String {

@@ -18,13 +18,13 @@ actor RunProgressDisplay {
     private let terminal: (@Sendable () -> TerminalSize?)?
     private let time: any WallClock
     private let write: @Sendable (String) -> Void
-    private var screen = LiveTableScreen()
+    private var screen = LiveTableRenderer()
     private var progressTable: RunProgressTable?
     private var tracker = RunProgressTracker()
     /// The plan that is executed. Nil for the drain of one node.
     private let plan: Plan?
     /// Suppresses eviction refusals whose reason has not changed.
-    private var refusals = RepeatedEvictionDenialFilter()
+    private var refusals = EvictionErrorDeduplicator()
     private let items = AsyncStream<DisplayEvent>.makeStream()
 
     /// - Parameters:

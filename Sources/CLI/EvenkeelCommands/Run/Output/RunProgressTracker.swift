@@ -5,14 +5,14 @@ import Rollout
 /// Remembers what the live table needs from earlier updates: what the run is waiting for, pod counts and cordon times.
 struct RunProgressTracker: Hashable, Sendable {
     /// A reason for which the whole run waits.
-    struct Wait: Hashable, Sendable {
+    struct ActiveWait: Hashable, Sendable {
         var reason: String
         var since: Instant
         /// When the run last reported that it is waiting for this reason.
         var lastReportedAt: Instant
     }
 
-    private var currentWait: Wait?
+    private var currentWait: ActiveWait?
     /// A key that identifies what the whole run waits for. While the key stays the same, the waiting time keeps
     /// counting, even if the reason text changes.
     private var awaitedObject = ""
@@ -26,7 +26,7 @@ struct RunProgressTracker: Hashable, Sendable {
     private static let waitExpiry: Duration = .seconds(90)
 
     /// Returns what the whole run is waiting for. Nil if the run has not reported waiting within `waitExpiry`.
-    func wait(at now: Instant) -> Wait? {
+    func wait(at now: Instant) -> ActiveWait? {
         currentWait.flatMap { now.since($0.lastReportedAt) < Self.waitExpiry ? $0 : nil }
     }
 
@@ -44,13 +44,13 @@ struct RunProgressTracker: Hashable, Sendable {
         if wait.isOfOneNode { return }
         let present = wait.key == awaitedObject ? self.wait(at: instant) : nil
         awaitedObject = wait.key
-        currentWait = Wait(reason: text, since: present?.since ?? instant, lastReportedAt: instant)
+        currentWait = ActiveWait(reason: text, since: present?.since ?? instant, lastReportedAt: instant)
     }
 
     mutating func record(_ event: RunEvent, at instant: Instant) {
         switch event {
         case .cordoned(let node): cordoned[node] = instant
-        case .waveAdmitted, .joined, .gateOpened: currentWait = nil
+        case .waveAdmitted, .startedEarly, .gatePassed: currentWait = nil
         default: break
         }
     }

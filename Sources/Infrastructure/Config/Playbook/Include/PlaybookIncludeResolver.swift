@@ -4,7 +4,7 @@ import BuiltInPlaybooks
 final class PlaybookIncludeResolver {
     /// The content of an included file.
     enum Content {
-        case functions(PlaybookFunctions)
+        case functions(PlaybookShellLibrary)
         case playbook(Playbook)
     }
 
@@ -26,7 +26,7 @@ final class PlaybookIncludeResolver {
     }
 
     /// - Returns: nil if a problem was reported.
-    func content(_ node: LocatedYAML) -> Content? {
+    func content(_ node: YAMLValueWithLocation) -> Content? {
         guard let name = node.singleLine("the file") else { return nil }
         count += 1
         guard count <= Self.maxCount else {
@@ -51,7 +51,8 @@ final class PlaybookIncludeResolver {
     }
 
     /// A local file has priority over a built-in one. A built-in playbook includes only built-in files.
-    private func find(_ path: String, builtIn name: String, _ node: LocatedYAML) -> (String, isBuiltIn: Bool)? {
+    private func find(_ path: String, builtIn name: String, _ node: YAMLValueWithLocation) -> (String, isBuiltIn: Bool)?
+    {
         let builtIn = BuiltInPlaybooks.text(of: name)
         if let known = resolved.included.first(where: { $0.path == path }) {
             return (known.text, known.text == builtIn)
@@ -77,14 +78,14 @@ final class PlaybookIncludeResolver {
         return (text, localText == nil)
     }
 
-    private func functions(_ text: String, _ path: String, _ node: LocatedYAML) -> PlaybookFunctions? {
+    private func functions(_ text: String, _ path: String, _ node: YAMLValueWithLocation) -> PlaybookShellLibrary? {
         guard text.utf8.count <= RemoteScriptRenderer.maxTextBytes, !text.utf8.contains(0) else {
             return node.reportProblem(
                 "`\(path)` is no shell text of at most \(RemoteScriptRenderer.maxTextBytes) bytes",
                 fix: "check the file, or split it"
             )
         }
-        return PlaybookFunctions(file: path, text: text.replacing("\r\n", with: "\n"))
+        return PlaybookShellLibrary(file: path, text: text.replacing("\r\n", with: "\n"))
     }
 
     private static func folder(of path: String) -> String {

@@ -88,7 +88,7 @@ package enum RemoteScriptRenderer {
 
     /// Commands that load the included functions. They go on the script's first line, so line numbers stay correct.
     private static func loadFunctions(in environment: [String: String]) -> String {
-        let names = environment.keys.filter { $0.hasPrefix(PlaybookFunctions.variablePrefix) }.sorted()
+        let names = environment.keys.filter { $0.hasPrefix(PlaybookShellLibrary.variablePrefix) }.sorted()
         return names.map { "eval \"$\($0)\"; unset \($0); " }.joined()
     }
 
@@ -153,8 +153,8 @@ package enum RemoteScriptRenderer {
     /// which an accepted script runs.
     private static let rejectionLines =
         [#"[ -z "$_evenkeel_refusal" ] || { \#(NodeScriptLock.releaseLine); }"#, "case $_evenkeel_refusal in"]
-        + ScriptFencingToken.RejectionReason.allCases.map { refusal in
-            "\(refusal)) printf '%s\\n' '\(refusal.marker)' >&2; echo \(refusal.exitCode) >&3 ;;"
+        + ScriptFencingToken.RejectionReason.allCases.map { rejection in
+            "\(rejection)) printf '%s\\n' '\(rejection.marker)' >&2; echo \(rejection.exitCode) >&3 ;;"
         } + ["esac", #"if [ -z "$_evenkeel_refusal" ]; then"#]
 
     /// Quotes a text as one literal shell word.

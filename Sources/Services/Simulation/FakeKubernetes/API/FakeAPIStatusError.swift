@@ -138,7 +138,7 @@ extension FakeAPIStatusError {
     /// The error for a paged list whose continue token has expired. The error carries a fresh token. With that token
     /// the client can list the remaining objects, but they may be inconsistent with the earlier pages.
     static func expiredContinue(fresh: String) -> FakeAPIStatusError {
-        var refusal = FakeAPIStatusError(
+        var statusError = FakeAPIStatusError(
             410,
             "Expired",
             "The provided continue parameter is too old to display a consistent list result. You can start a new list "
@@ -147,12 +147,12 @@ extension FakeAPIStatusError {
                 + "created, modified, or deleted between the time the first chunk was returned and now may show up in the "
                 + "list."
         )
-        refusal.continuation = fresh
-        return refusal
+        statusError.continuation = fresh
+        return statusError
     }
 
     static func tooLargeRevision(_ wanted: Int, current: Int) -> FakeAPIStatusError {
-        var refusal = FakeAPIStatusError(
+        var statusError = FakeAPIStatusError(
             504,
             "Timeout",
             "Timeout: Too large resource version: \(wanted), current: \(current)",
@@ -161,8 +161,8 @@ extension FakeAPIStatusError {
                 "retryAfterSeconds": 1,
             ]
         )
-        refusal.retryAfter = 1
-        return refusal
+        statusError.retryAfter = 1
+        return statusError
     }
 
     /// The 429 error for an eviction that a PDB forbids. The API server has three variants of this error, which differ
@@ -170,13 +170,13 @@ extension FakeAPIStatusError {
     static func budget(_ message: String, retryAfter: Int? = nil) -> FakeAPIStatusError {
         var details: FakeAPIJSONValue = ["causes": [["reason": "DisruptionBudget", "message": .string(message)]]]
         if let retryAfter { details["retryAfterSeconds"] = FakeAPIJSONValue(retryAfter) }
-        var refusal = FakeAPIStatusError(
+        var statusError = FakeAPIStatusError(
             429,
             "TooManyRequests",
             "Cannot evict pod as it would violate the pod's disruption budget.",
             details: details
         )
-        refusal.retryAfter = retryAfter
-        return refusal
+        statusError.retryAfter = retryAfter
+        return statusError
     }
 }

@@ -64,9 +64,9 @@ extension FakeKubernetes {
         do throws(FakeAPIStatusError) {
             try Self.validate(kind, key, object)
         } catch {
-            var refusal = error
-            refusal.warnings = warnings
-            throw refusal
+            var statusError = error
+            statusError.warnings = warnings
+            throw statusError
         }
         var response = FakeAPIResponse.json(
             Self.withTypeMeta(

@@ -15,12 +15,12 @@ extension FakeKubernetes {
         if store[.replicaSet, current] == nil { makeReplicaSet(current, for: deployment, hash) }
         let isRolling = deployment["spec", "strategy", "type"]?.string != "Recreate"
         let ready = store[.replicaSet, current]?["status", "readyReplicas"]?.integer ?? 0
-        for (place, set) in store.all(.replicaSet) where set.controller?.uid == uid {
+        for (entry, set) in store.all(.replicaSet) where set.controller?.uid == uid {
             // In a rolling update, an old pod is removed only when a new one is ready.
             let left = isRolling ? min(set["spec", "replicas"]?.integer ?? 0, max(0, replicas - ready)) : 0
-            let wanted = place == current ? replicas : left
+            let wanted = entry == current ? replicas : left
             if set["spec", "replicas"]?.integer != wanted {
-                update(.replicaSet, place) { $0["spec", "replicas"] = FakeAPIJSONValue(wanted) }
+                update(.replicaSet, entry) { $0["spec", "replicas"] = FakeAPIJSONValue(wanted) }
             }
         }
         let owned = store.all(.replicaSet).filter { $0.object.controller?.uid == uid }.map(\.object)
@@ -29,9 +29,9 @@ extension FakeKubernetes {
 
     /// Returns the Deployment's ReplicaSet that has this template, whatever its name.
     private func replicaSet(of uid: String, for template: FakeAPIJSONValue) -> ObjectKey? {
-        store.all(.replicaSet).first { place in
-            guard place.object.controller?.uid == uid else { return false }
-            var own = place.object["spec", "template"] ?? [:]
+        store.all(.replicaSet).first { entry in
+            guard entry.object.controller?.uid == uid else { return false }
+            var own = entry.object["spec", "template"] ?? [:]
             own["metadata", "labels", "pod-template-hash"] = nil
             return own == template
         }?.key

@@ -15,14 +15,14 @@ struct FakeDeviceAllocator: Sendable {
     init(of key: ObjectKey, in store: FakeObjectStore) {
         guard let pod = store[.pod, key], pod["spec", "resourceClaims"] != nil else { return }
         for name in pod.deviceClaims {
-            let place = ObjectKey(namespace: key.namespace, name: name)
-            guard let claim = store[.resourceClaim, place], claim["status", "allocation"] == nil else { continue }
+            let location = ObjectKey(namespace: key.namespace, name: name)
+            guard let claim = store[.resourceClaim, location], claim["status", "allocation"] == nil else { continue }
             for request in claim["spec", "devices", "requests"]?.array ?? [] {
                 let deviceClass = request["exactly", "deviceClassName"]?.string ?? ""
                 let selectors = store[.deviceClass, ObjectKey(name: deviceClass)]?["spec", "selectors"]?.array ?? []
                 let drivers = selectors.compactMap { $0["cel", "expression"]?.string }.compactMap(Self.driver)
                 let count = request["exactly", "count"]?.integer ?? 1
-                pendingRequests.append((place, request["name"]?.string ?? "", Set(drivers), count))
+                pendingRequests.append((location, request["name"]?.string ?? "", Set(drivers), count))
             }
         }
         if !pendingRequests.isEmpty { free = Self.free(in: store) }
@@ -67,9 +67,9 @@ struct FakeDeviceAllocator: Sendable {
         var results: [ObjectKey: [FakeAPIJSONValue]] = [:]
         for (claim, request, drivers, count) in pendingRequests {
             for _ in 0..<count {
-                let place = free.firstIndex { drivers.isEmpty || drivers.contains($0.driver) }
-                guard let place else { return nil }
-                let device = free.remove(at: place)
+                let location = free.firstIndex { drivers.isEmpty || drivers.contains($0.driver) }
+                guard let location else { return nil }
+                let device = free.remove(at: location)
                 results[claim, default: []].append([
                     "request": .string(request), "driver": .string(device.driver), "pool": .string(device.pool),
                     "device": .string(device.name),

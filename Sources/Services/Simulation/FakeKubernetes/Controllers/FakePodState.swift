@@ -15,7 +15,7 @@ struct FakePodConstraints: Sendable {
         tolerationSeconds = tolerations.map { $0["tolerationSeconds"]?.integer }
         pod = Pod(
             id: PodID(namespace: namespace, name: json["metadata", "name"]?.string ?? ""),
-            requests: Resources(podSpec: spec),
+            requests: ResourceAmounts(podSpec: spec),
             nodeSelector: Dictionary(spec["nodeSelector"]?.stringMembers.map { ($0.key, $0.value) } ?? []) { $1 },
             nodeAffinity: (spec["affinity", "nodeAffinity", required, "nodeSelectorTerms"]?.array ?? [])
                 .map(NodeSelectorTerm.init(json:)),
@@ -117,7 +117,7 @@ struct FakePodIndex: Sendable {
     private var byNode: [String: Set<ObjectKey>] = [:]
     private var byOwner: [String: Set<ObjectKey>] = [:]
     private var byNamespace: [String: Set<ObjectKey>] = [:]
-    private var used: [String: Resources] = [:]
+    private var used: [String: ResourceAmounts] = [:]
     /// The pods with required anti-affinity, which restrict where other pods can run.
     private var withAntiAffinity: Set<ObjectKey> = []
 
@@ -145,7 +145,7 @@ struct FakePodIndex: Sendable {
     }
 
     /// Returns the summed requests of the node's pods, without finished pods.
-    func used(on node: String) -> Resources { used[node] ?? .zero }
+    func used(on node: String) -> ResourceAmounts { used[node] ?? .zero }
     func keys(on node: String) -> [ObjectKey] { (byNode[node] ?? []).sorted() }
     func keys(ownedBy uid: String) -> [ObjectKey] { (byOwner[uid] ?? []).sorted() }
     func keys(in namespace: String) -> [ObjectKey] { (byNamespace[namespace] ?? []).sorted() }
@@ -179,7 +179,7 @@ struct FakeNodeState: Sendable {
             taints: (object["spec", "taints"]?.array ?? []).compactMap(Taint.init(json:)),
             unschedulable: object["spec", "unschedulable"]?.bool ?? false,
             ready: object.condition("Ready") == "True",
-            allocatable: Resources(json: object["status", "allocatable"])
+            allocatable: ResourceAmounts(json: object["status", "allocatable"])
         )
     }
 }

@@ -4,7 +4,7 @@ import ClusterModel
 struct FakeSchedulerPlugins {
     private let pod: FakePodState
     private let pods: FakePodIndex
-    private let requirements: PodNodeRequirements
+    private let requirements: SchedulingRequirements
     private let neighbours: InterPodFilters
     private let volumes: FakeVolumeFilter
     private let devices: FakeDeviceAllocator
@@ -17,7 +17,7 @@ struct FakeSchedulerPlugins {
         devices: FakeDeviceAllocator
     ) {
         (self.pod, self.pods, self.volumes, self.devices) = (pod, pods, volumes, devices)
-        requirements = PodNodeRequirements(of: pod.rules.pod)
+        requirements = SchedulingRequirements(of: pod.rules.pod)
         let others = pods.neighbours(of: pod).compactMap { other in
             other.node.flatMap { nodes[$0] }.map { (pod: other.model, node: $0.node) }
         }

@@ -51,7 +51,7 @@ extension Toleration {
     }
 }
 
-extension Resources {
+extension ResourceAmounts {
     /// Parses a resource list (`requests`, `allocatable`). Invalid quantities count as zero.
     init(json: FakeAPIJSONValue?) {
         self.init()
@@ -63,21 +63,21 @@ extension Resources {
     /// Computes a pod's resource requests as the scheduler does. The result is the sum of the containers and the
     /// sidecars, unless an init container needs more than that sum.
     init(podSpec spec: FakeAPIJSONValue) {
-        var total = Resources()
+        var total = ResourceAmounts()
         for container in spec["containers"]?.array ?? [] {
-            total += Resources(json: container["resources", "requests"])
+            total += ResourceAmounts(json: container["resources", "requests"])
         }
-        var sidecars = Resources()
-        var starting = Resources()
+        var sidecars = ResourceAmounts()
+        var starting = ResourceAmounts()
         for container in spec["initContainers"]?.array ?? [] {
-            let request = Resources(json: container["resources", "requests"])
+            let request = ResourceAmounts(json: container["resources", "requests"])
             if container["restartPolicy"]?.string == "Always" {
                 sidecars += request
             } else {
                 starting = starting.maximum(sidecars + request)
             }
         }
-        self = (total + sidecars).maximum(starting) + Resources(json: spec["overhead"])
+        self = (total + sidecars).maximum(starting) + ResourceAmounts(json: spec["overhead"])
         pods = 1
     }
 }

@@ -49,7 +49,7 @@ extension FakeKubernetes {
         guard let set = store[.daemonSet, key] else { return }
         let owned = pods.owned(by: set["metadata", "uid"]?.string ?? "")
         let template = FakePodConstraints(defaultedTemplate(of: set)).pod
-        var requirements = PodNodeRequirements(of: template)
+        var requirements = SchedulingRequirements(of: template)
         // Ignore the node labels that topology spread constraints require. Only the scheduler checks these labels, not
         // the DaemonSet controller.
         requirements.topologyKeys = []

@@ -33,7 +33,7 @@ struct JobEvictionCountCheck: PreflightCheck {
             let subjects = context.jobWaiverSubjects(of: move.pod)
             let outcome: LocalizableMessage = "\(message): it would end for good"
             return result.add(
-                PreflightObstacle(
+                DrainObstacle(
                     node: move.from,
                     rule: .evictionForbidden,
                     subjects: subjects,

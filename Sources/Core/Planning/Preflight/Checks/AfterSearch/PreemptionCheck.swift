@@ -5,7 +5,7 @@ struct PreemptionCheck: PreflightCheck {
     let context: PreflightContext
     let draft: PlanDraft
     /// The task with which the search began.
-    let task: DrainTask
+    let task: NodesToDrain
 
     /// The check simulates at most this many pods, because each one is slow in a large cluster.
     private static let maxPods = 100
@@ -15,11 +15,11 @@ struct PreemptionCheck: PreflightCheck {
         let waiting = draft.waitingPodCount == 0 ? [] : waitingPodsThatMayPreempt()
         guard let last = waiting.lastIndex(where: { !$0.isEmpty }) else { return result }
         let (pods, healthy) = (cluster.pods, context.countHealthyPods())
-        var state = SearchState(indexed: context.indexed, ledger: context.ledger, task: task)
+        var state = WaveSearchState(indexed: context.indexed, ledger: context.ledger, task: task)
         var reported: Set<WorkloadID?> = []
         var attempts = 0
         for (wave, moves) in zip(draft.waves, waiting).prefix(last + 1) {
-            var found: [(DraftWave.Move, SearchState.Preemption)] = []
+            var found: [(DraftWave.Move, WaveSearchState.Preemption)] = []
             state.replay(wave) { state in
                 for move in moves where attempts < Self.maxPods {
                     attempts += 1
@@ -53,7 +53,7 @@ struct PreemptionCheck: PreflightCheck {
     /// - Parameter victims: The pods that may be preempted in this wave, once for each pod that may preempt them.
     private func warning(
         for move: DraftWave.Move,
-        _ preemption: SearchState.Preemption,
+        _ preemption: WaveSearchState.Preemption,
         among victims: [Int],
         _ wave: DraftWave,
         _ healthy: [WorkloadID: Int]

@@ -14,7 +14,7 @@ struct BarePodCheck: PreflightCheck {
                 if isBatch, context.waivers.policy.jobs == .never { continue }
                 let pod = cluster.pods[bare].id
                 result.add(
-                    PreflightObstacle(
+                    DrainObstacle(
                         node: node,
                         rule: .barePod,
                         pod: pod,

@@ -33,14 +33,14 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
         store: String,
         _ members: [String: ControlPlane.Health],
         voters: Int
-    ) -> PreflightObstacle? {
+    ) -> DrainObstacle? {
         guard members[nodeName(node)] != nil, members.count >= 3 else { return nil }
         let majority = voters / 2 + 1
         let unavailable = unavailableMembers(of: store, among: members, except: nodeName(node))
         let available = members.count - 1 - unavailable.count
         guard available < majority, let first = unavailable.first else { return nil }
         let quorum: LocalizableMessage = voters < members.count ? "a majority of its \(voters) voters" : "a majority"
-        return PreflightObstacle(
+        return DrainObstacle(
             node: node,
             rule: .controlPlaneQuorum,
             message:
@@ -50,12 +50,12 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
         )
     }
 
-    private func lastServerObstacle(_ node: Int) -> PreflightObstacle? {
+    private func lastServerObstacle(_ node: Int) -> DrainObstacle? {
         let servers = context.indexed.controlPlane.servers
         guard servers[nodeName(node)] != nil, servers.count > 1 else { return nil }
         let unavailable = unavailableMembers(of: "API server", among: servers, except: nodeName(node))
         guard unavailable.count == servers.count - 1, let first = unavailable.first else { return nil }
-        return PreflightObstacle(
+        return DrainObstacle(
             node: node,
             rule: .controlPlaneQuorum,
             message:
@@ -87,40 +87,42 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
         of component: String,
         among nodes: [String: ControlPlane.Health],
         except name: String
-    ) -> [UnavailableMember] {
+    ) -> [UnavailableControlPlaneNode] {
         nodes.filter { $0.key != name }.sorted { $0.key < $1.key }.compactMap { other, health in
             let node = cluster.node(other)
             return node.flatMap { unavailability(of: $0) }
-                ?? UnavailableMember(of: component, on: other, health, staticPods: node?.staticPodFolder)
+                ?? UnavailableControlPlaneNode(of: component, on: other, health, staticPods: node?.staticPodFolder)
         }
     }
 
     /// A node that this run or user has cordoned still counts as available, because it is uncordoned after its
     /// maintenance.
-    private func unavailability(of node: Node) -> UnavailableMember? {
+    private func unavailability(of node: Node) -> UnavailableControlPlaneNode? {
         let isWaived = ActiveWaivers.externalRules.contains { context.waivers.waives($0, [node.name]) }
-        if !node.ready { return UnavailableMember(why: "\(node.name) is not Ready", fix: "repair \(node.name) first") }
+        if !node.ready {
+            return UnavailableControlPlaneNode(why: "\(node.name) is not Ready", fix: "repair \(node.name) first")
+        }
         if let maintenance = context.externalMaintenance[node.name], maintenance.takesNodeOut, !isWaived {
             let fix: LocalizableMessage = "wait until \(maintenance.agent) is done with \(node.name), then plan again"
-            return UnavailableMember(why: maintenance.description(on: node.name), fix: fix)
+            return UnavailableControlPlaneNode(why: maintenance.description(on: node.name), fix: fix)
         }
         if node.unschedulable, node.cordonOwner == nil, !isWaived, context.waivers.ownCordon(of: node.name) == nil {
             let hint: LocalizableMessage =
                 context.externalMaintenance[node.name].map { ", and \($0.description(on: "it"))" } ?? ""
             let why: LocalizableMessage = "somebody has \(wording.cordoned) \(node.name)\(hint)"
-            return UnavailableMember(why: why, fix: "ask who did, and wait until they are done")
+            return UnavailableControlPlaneNode(why: why, fix: "ask who did, and wait until they are done")
         }
         return nil
     }
 }
 
 /// Why a control-plane node does not count as available, and how to fix that.
-private struct UnavailableMember {
+private struct UnavailableControlPlaneNode {
     var why: LocalizableMessage
     var fix: LocalizableMessage
 }
 
-extension UnavailableMember {
+extension UnavailableControlPlaneNode {
     /// Nil if the component is healthy.
     ///
     /// - Parameter staticPods: The folder of the static pod manifests on the node, if the user can access it.
@@ -134,9 +136,9 @@ extension UnavailableMember {
                 why: "\(node) has no pod of its \(component), as the others have",
                 fix: "look at the kubelet of \(node), and at its static pods" + (staticPods.map { " in \($0)" } ?? "")
             )
-        case .withoutVote(let fault):
-            let condition = "\(EtcdVoteProblem.condition)=False, \(fault.rawValue)"
-            if fault == .learner {
+        case .withoutVote(let problem):
+            let condition = "\(EtcdMemberProblem.condition)=False, \(problem.rawValue)"
+            if problem == .learner {
                 self.init(
                     why: "the member of \(component) on \(node) has no vote yet (\(condition))",
                     fix: "wait until it has one, then plan again"

@@ -18,7 +18,7 @@ struct DeletedVolumeCheck: PreflightCheck {
                 let (why, fix) = Self.advice(on: volume, volumeName)
                 let message: LocalizableMessage = "\(pod.id) on \(nodeName(node)) must stay: \(why)"
                 result.add(
-                    PreflightObstacle(
+                    DrainObstacle(
                         node: node,
                         rule: .evictionForbidden,
                         pod: pod.id,

@@ -8,9 +8,9 @@ struct DisruptionBudgetCheck: PreflightCheck {
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
         // Most plans explain no budget, and creating the explainer reads every pod.
-        lazy var explainer = ClosedBudgetExplainer(context: context)
+        lazy var explainer = BlockingPDBExplainer(context: context)
         // One budget may block hundreds of nodes, so each explanation is computed once.
-        var explanations: [Int: ClosedBudgetExplainer.Explanation] = [:]
+        var explanations: [Int: BlockingPDBExplainer.Explanation] = [:]
         let isClosed = context.ledger.limits.map { ($0.allowedWithoutWaiver ?? $0.allowed) == 0 }
         let unreplacedPods = podsWithoutReplacement()
         for node in nodes {
@@ -28,7 +28,7 @@ struct DisruptionBudgetCheck: PreflightCheck {
                 let explanation = explanations[limitIndex] ?? explainer.explain(limit)
                 explanations[limitIndex] = explanation
                 result.add(
-                    PreflightObstacle(
+                    DrainObstacle(
                         node: node,
                         rule: explanation.rule,
                         pod: pods.first.map { context.indexed.pod($0).id },

@@ -20,7 +20,7 @@ struct DoNotEvictCheck: PreflightCheck {
                     // A pod of a workload with replicas never ends by itself.
                     let mayEnd = cluster.pods[pod].workload?.keepsReplicas != true
                     result.add(
-                        PreflightObstacle(
+                        DrainObstacle(
                             node: node,
                             rule: .evictionForbidden,
                             pod: id,

@@ -53,7 +53,7 @@ struct EvictionRiskCheck: PreflightCheck {
         of pods: [Int],
         on node: Int,
         _ advice: Advice
-    ) -> [PreflightObstacle] {
+    ) -> [DrainObstacle] {
         let waived = pods.filter { pod in
             context.waivers.matchingWaiver(
                 for: risk.rule,
@@ -68,7 +68,7 @@ struct EvictionRiskCheck: PreflightCheck {
             let subjects = risk.subjects(of: context.indexed.pod(first), on: nodeName(node))
             let others: LocalizableMessage =
                 group.count == 1 ? "" : " and \(group.count - 1, "other \(wording.pod)") on \(nodeName(node))"
-            return PreflightObstacle(
+            return DrainObstacle(
                 node: node,
                 rule: risk.rule,
                 pod: pod,

@@ -14,7 +14,7 @@ struct ExternalMaintenanceCheck: PreflightCheck {
             // The user's own cordon has an implicit waiver, so this obstacle becomes a warning.
             if let owner {
                 result.add(
-                    PreflightObstacle(
+                    DrainObstacle(
                         node: index,
                         rule: .externalCordon,
                         message: "\(node.name) was cordoned by \(owner)",
@@ -24,7 +24,7 @@ struct ExternalMaintenanceCheck: PreflightCheck {
             }
             if let maintenance, maintenance.isCertain {
                 result.add(
-                    PreflightObstacle(
+                    DrainObstacle(
                         node: index,
                         rule: .externalMaintenance,
                         message: maintenance.description(on: node.name),
@@ -33,7 +33,7 @@ struct ExternalMaintenanceCheck: PreflightCheck {
                 )
             } else if node.unschedulable, node.cordonOwner == nil, owner == nil {
                 result.add(
-                    PreflightObstacle(
+                    DrainObstacle(
                         node: index,
                         rule: .externalCordon,
                         message: "\(node.name) has been \(wording.cordoned) by somebody else"

@@ -33,7 +33,7 @@ struct JobBackoffLimitCheck: PreflightCheck {
                     continue
                 }
                 result.add(
-                    PreflightObstacle(
+                    DrainObstacle(
                         node: node,
                         rule: .evictionForbidden,
                         pod: id,

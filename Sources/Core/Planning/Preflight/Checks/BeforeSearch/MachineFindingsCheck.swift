@@ -18,7 +18,7 @@ struct MachineFindingsCheck: PreflightCheck {
                 }
                 let subjects = [finding.subject, finding.node].compactMap(\.self)
                 result.add(
-                    PreflightObstacle(
+                    DrainObstacle(
                         node: node,
                         rule: finding.rule,
                         subjects: subjects,

@@ -11,7 +11,7 @@ struct NodeReadyCheck: PreflightCheck {
             let node = context.indexed.node(index)
             if context.request.returnsNodes {
                 result.add(
-                    PreflightObstacle(
+                    DrainObstacle(
                         node: index,
                         rule: .nodeNotReady,
                         message: "\(node.name) is not Ready, so what a drain does there cannot be seen",

@@ -11,7 +11,7 @@ struct PendingPodsCheck: PreflightCheck {
             return pod.node == nil && !pod.isFinished && !pod.terminating
         }
         guard let first = pending.first else { return result }
-        let sum = pending.reduce(Resources.zero) { $0 + cluster.pods[$1].requests }
+        let sum = pending.reduce(ResourceAmounts.zero) { $0 + cluster.pods[$1].requests }
         let amounts: LocalizableMessage =
             "\(ResourceQuantityFormatter.text(sum.cpu, of: "cpu")) and \(ResourceQuantityFormatter.text(sum.memory, of: "memory"))"
         let subject: LocalizableMessage =

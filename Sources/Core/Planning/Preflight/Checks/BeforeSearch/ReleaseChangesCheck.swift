@@ -10,7 +10,7 @@ struct ReleaseChangesCheck: PreflightCheck {
         var result = PreflightCheckResult()
         guard let target = context.request.targetRelease, target.major == 1 else { return result }
         let servers = Set(context.indexed.controlPlane.servers.keys)
-        let check = ReleaseCheck(cluster, servers: servers)
+        let check = ReleaseCompatibilityCheck(cluster, servers: servers)
         let found = nodes.flatMap { node in
             check.issues(
                 of: cluster.nodes[node],
@@ -53,7 +53,7 @@ struct ReleaseChangesCheck: PreflightCheck {
     private func report(
         _ fact: ReleaseChange,
         onEtcdMembers affected: [Int],
-        _ check: ReleaseCheck,
+        _ check: ReleaseCompatibilityCheck,
         into result: inout PreflightCheckResult
     ) {
         let byWaiver = Dictionary(grouping: affected) {
@@ -78,7 +78,7 @@ struct ReleaseChangesCheck: PreflightCheck {
         into result: inout PreflightCheckResult
     ) {
         guard context.request.trialPhase == nil, cluster.emulatedVersion == nil,
-            let flags = EmulationFlags(in: cluster),
+            let flags = EmulatedVersionFlags(in: cluster),
             target.hasLaterMinor(than: flags.version), !selectedServers.isEmpty,
             !isHandledByPlaybook(Self.emulationKey)
         else { return }
@@ -87,7 +87,7 @@ struct ReleaseChangesCheck: PreflightCheck {
                 as String
         )
         let fix = LocalizableMessage(
-            "use the playbook kubeadm-upgrade, which removes it; or " + EmulationFlags.removalFix
+            "use the playbook kubeadm-upgrade, which removes it; or " + EmulatedVersionFlags.removalFix
         )
         // Without a playbook, it is unknown whether the upgrade removes the flag.
         if context.playbook == nil {
@@ -96,7 +96,7 @@ struct ReleaseChangesCheck: PreflightCheck {
         for node in selectedServers {
             let subjects = [ComponentArgument.emulatedVersion, nodeName(node)]
             result.add(
-                PreflightObstacle(node: node, rule: .versionNote, subjects: subjects, message: message, fix: fix)
+                DrainObstacle(node: node, rule: .versionNote, subjects: subjects, message: message, fix: fix)
             )
         }
     }
@@ -142,7 +142,7 @@ struct ReleaseChangesCheck: PreflightCheck {
         if !affected.isEmpty, blocksNodes(concern) || blocksOnlyAfterTrial(concern) && isWaived {
             for node in affected {
                 result.add(
-                    PreflightObstacle(
+                    DrainObstacle(
                         node: node,
                         rule: rule,
                         subjects: isShared ? [fact.subject, nodeName(node)] : [nodeName(node), fact.subject],
@@ -193,13 +193,15 @@ struct ReleaseChangesCheck: PreflightCheck {
         result.add(Finding(rule: .addOn, severity: .note, message: LocalizableMessage(check.summary), fix: fix))
     }
 
-    private func missedChecks(_ target: Version, changesMinor: Bool) -> [CheckSkippedForMissingData] {
+    private func missedChecks(_ target: Version, changesMinor: Bool) -> [SkippedUpgradeCheck] {
         var missed = cluster.upgradeCheckData.missedChecks
-        if changesMinor, let beyond = ReleaseTable.kubernetes.missedCheck(for: target.minor) { missed.append(beyond) }
+        if changesMinor, let beyond = ReleaseChangeTable.kubernetes.missedCheck(for: target.minor) {
+            missed.append(beyond)
+        }
         for (node, reason) in cluster.upgradeCheckData.unreadNodes.sorted(by: { $0.key < $1.key }) {
             let check: LocalizableMessage = "the kubelet's arguments on \(node)"
             missed.append(
-                CheckSkippedForMissingData(
+                SkippedUpgradeCheck(
                     check,
                     because: "\(reason)",
                     fix: "make SSH and sudo work there, and plan again"

@@ -17,7 +17,7 @@ struct ReplacementNodeCheck: PreflightCheck {
             let state: LocalizableMessage = cluster.nodes[index].ready ? "is \(wording.cordoned)" : "is not Ready"
             for node in nodes {
                 result.add(
-                    PreflightObstacle(
+                    DrainObstacle(
                         node: node,
                         rule: .nodeNotReady,
                         subjects: [],
@@ -30,7 +30,7 @@ struct ReplacementNodeCheck: PreflightCheck {
             // The replacement node gets the taints of the old node. A `NoExecute` taint evicts pods regardless of PDBs.
             for node in nodes {
                 result.add(
-                    PreflightObstacle(
+                    DrainObstacle(
                         node: node,
                         rule: .nodeNotReady,
                         pod: evicted.id,

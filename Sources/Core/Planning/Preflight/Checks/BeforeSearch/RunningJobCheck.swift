@@ -17,7 +17,7 @@ struct RunningJobCheck: PreflightCheck {
                     isOfJob
                     ? "is a \(wording.pod) of a Job" : "runs until its work is done, as the \(wording.pod)s of Jobs do"
                 result.add(
-                    PreflightObstacle(
+                    DrainObstacle(
                         node: node,
                         rule: .jobRunning,
                         pod: id,

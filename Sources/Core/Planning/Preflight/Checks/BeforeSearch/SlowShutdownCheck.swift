@@ -48,7 +48,7 @@ struct SlowShutdownCheck: PreflightCheck {
             return
         }
         result.add(
-            PreflightObstacle(
+            DrainObstacle(
                 node: node,
                 rule: .slowShutdown,
                 pod: pod.id,
@@ -84,7 +84,7 @@ struct SlowShutdownCheck: PreflightCheck {
     /// Adds up the grace periods of pods that keep their name, such as the pods of a StatefulSet.
     ///
     /// Such a pod is recreated only after it has terminated. Until then, its budget blocks the next eviction.
-    private func obstacles(forSequentialPods pods: [Int], on node: Int) -> [PreflightObstacle] {
+    private func obstacles(forSequentialPods pods: [Int], on node: Int) -> [DrainObstacle] {
         var podsByLimit: [Int: [Int]] = [:]
         for pod in pods { context.ledger.forEachLimit(of: pod) { podsByLimit[$0, default: []].append(pod) } }
         return podsByLimit.sorted { $0.key < $1.key }.compactMap { limitIndex, pods in
@@ -98,7 +98,7 @@ struct SlowShutdownCheck: PreflightCheck {
             }
             guard seconds > context.estimates.drainTimeout else { return nil }
             let (id, time) = (cluster.pods[pods[0]].id, ResourceQuantityFormatter.duration(seconds))
-            return PreflightObstacle(
+            return DrainObstacle(
                 node: node,
                 rule: .slowShutdown,
                 pod: id,
@@ -114,11 +114,11 @@ struct SlowShutdownCheck: PreflightCheck {
 
     /// Nil if the node is NotReady, because no pod can terminate there.
     /// Also nil if this run has cordoned the node, because its drain already waits for the pod.
-    private func obstacle(forStuckPod pod: Pod, _ delay: Duration, on index: Int) -> PreflightObstacle? {
+    private func obstacle(forStuckPod pod: Pod, _ delay: Duration, on index: Int) -> DrainObstacle? {
         let node = context.indexed.node(index)
         guard node.ready, !node.unschedulable || node.cordonOwner == nil else { return nil }
         let (id, finalizers) = (pod.id, pod.finalizers.joined(separator: ", "))
-        return PreflightObstacle(
+        return DrainObstacle(
             node: index,
             rule: .slowShutdown,
             pod: id,

@@ -26,7 +26,7 @@ struct VersionSkewCheck: PreflightCheck {
     private func checkCurrentVersion(of node: Int, _ target: Version, into result: inout PreflightCheckResult) {
         guard let version = cluster.nodes[node].kubeletVersion else {
             result.add(
-                PreflightObstacle(
+                DrainObstacle(
                     node: node,
                     rule: .versionSkew,
                     message: "\(nodeName(node)) does not say which version its kubelet has",
@@ -38,7 +38,7 @@ struct VersionSkewCheck: PreflightCheck {
         if let other = target.distribution, version.cannotBecome(target) {
             let alternative: LocalizableMessage = version.distribution.map { ", or name a release of \($0.name)" } ?? ""
             result.add(
-                PreflightObstacle(
+                DrainObstacle(
                     node: node,
                     rule: .versionSkew,
                     message: "\(nodeName(node)) runs \(version), and \(target) is a release of \(other.name)",
@@ -50,7 +50,7 @@ struct VersionSkewCheck: PreflightCheck {
         let server = cluster.effectiveServerVersions[nodeName(node)] ?? cluster.serverVersion
         if context.indexed.servesAPI(node), let server, server.hasLaterMinor(than: target) {
             result.add(
-                PreflightObstacle(
+                DrainObstacle(
                     node: node,
                     rule: .versionSkew,
                     message:
@@ -62,7 +62,7 @@ struct VersionSkewCheck: PreflightCheck {
         }
         if target < version, !version.satisfies(target) {
             result.add(
-                PreflightObstacle(
+                DrainObstacle(
                     node: node,
                     rule: .versionSkew,
                     message:
@@ -97,7 +97,7 @@ struct VersionSkewCheck: PreflightCheck {
         guard let emulated = cluster.emulatedVersion, target.hasLaterMinor(than: emulated) else { return }
         for node in nodes {
             result.add(
-                PreflightObstacle(
+                DrainObstacle(
                     node: node,
                     rule: .versionSkew,
                     message: "\(nodeName(node)) cannot go to \(target): the API server behaves as \(emulated) "
@@ -114,7 +114,7 @@ struct VersionSkewCheck: PreflightCheck {
             guard let version = cluster.apiVersion(on: cluster.nodes[member]) else {
                 for node in servers where node != member {
                     result.add(
-                        PreflightObstacle(
+                        DrainObstacle(
                             node: node,
                             rule: .versionSkew,
                             message: "control-plane node \(nodeName(member)) does not say which version it has",
@@ -129,7 +129,7 @@ struct VersionSkewCheck: PreflightCheck {
             let distance: LocalizableMessage = ahead.map { "\($0) minors ahead" } ?? "another major"
             for node in servers {
                 result.add(
-                    PreflightObstacle(
+                    DrainObstacle(
                         node: node,
                         rule: .versionSkew,
                         message:
@@ -169,7 +169,7 @@ struct VersionSkewCheck: PreflightCheck {
             ?? "\(worker) states no version"
         for node in upgradedServers {
             result.add(
-                PreflightObstacle(
+                DrainObstacle(
                     node: node,
                     rule: .versionSkew,
                     message: "\(nodeName(node)) cannot be raised to \(target) yet: \(lag)",
@@ -193,9 +193,9 @@ struct VersionSkewCheck: PreflightCheck {
         )
     }
 
-    private func obstacle(forOldNode node: Int, _ version: Version, _ newest: Version) -> PreflightObstacle {
+    private func obstacle(forOldNode node: Int, _ version: Version, _ newest: Version) -> DrainObstacle {
         let behind: LocalizableMessage = newest.minorsAhead(of: version).map { "\($0) minors" } ?? "a major"
-        return PreflightObstacle(
+        return DrainObstacle(
             node: node,
             rule: .versionSkew,
             message: "\(nodeName(node)) runs \(version), \(behind) behind an API server at \(newest); "
@@ -214,7 +214,7 @@ struct VersionSkewCheck: PreflightCheck {
             oldest.map { "an API server runs \($0)" } ?? "the version of the API server is not known"
         for node in nodes where !context.indexed.servesAPI(node) {
             result.add(
-                PreflightObstacle(
+                DrainObstacle(
                     node: node,
                     rule: .versionSkew,
                     message: "\(nodeName(node)) cannot go to \(target): \(why), and no kubelet may be newer than that",

@@ -1,0 +1,109 @@
+package import ClusterModel
+import Synchronization
+
+/// Tracks whether this client still holds the cluster's Lease, and so may write to the cluster.
+///
+/// Once a client has acquired the Lease, it may write only while it is known to hold the Lease. The writes of a client
+/// that never acquired the Lease are not restricted.
+package final class LeaseWriteGuard: Sendable {
+    package enum State: Hashable {
+        /// Writes are allowed. Either this client has just confirmed that it holds the Lease, or it does not use the
+        /// Lease at all.
+        case confirmed
+        /// Another holder may have the Lease by now. The client must read the Lease before it writes.
+        case unconfirmed(holder: String)
+        /// The Lease has expired, and must be renewed before any write.
+        case expired(holder: String, duration: Duration)
+        case lost(to: String)
+    }
+
+    private struct HeldLease {
+        var holder: String
+        var duration: Duration?
+        var renewed: Instant
+        var confirmedAt: Instant
+        /// The holder that took the Lease from this client. An empty string if the Lease was freed by force. Nil while
+        /// this client still holds the Lease.
+        var newHolder: String?
+    }
+
+    private let freshness: Duration?
+    private let heldLease = Mutex<HeldLease?>(nil)
+
+    /// - Parameter freshness: how long the client may write after it has confirmed that it holds the Lease. If nil, the
+    ///   client must confirm this before each write.
+    package init(freshness: Duration? = nil) { self.freshness = freshness }
+
+    /// The holder name under which this client holds the Lease. Nil if the client never acquired it, or has lost it.
+    package var holder: String? { heldLease.withLock { $0?.newHolder == nil ? $0?.holder : nil } }
+    package var isLost: Bool { heldLease.withLock { $0?.newHolder != nil } }
+
+    /// - Parameters:
+    ///   - duration: nil for a Lease that never expires.
+    ///   - instant: when the request that acquired or renewed the Lease was sent.
+    package func recordAcquired(by holder: String, for duration: Duration?, at instant: Instant) {
+        heldLease.withLock {
+            $0 = HeldLease(holder: holder, duration: duration, renewed: instant, confirmedAt: instant)
+        }
+    }
+
+    package func recordReleased(by holder: String) {
+        heldLease.withLock { if $0?.holder == holder { $0 = nil } }
+    }
+
+    /// Records that a read, started at `instant`, confirmed that this client holds the Lease.
+    func recordConfirmed(at instant: Instant) {
+        heldLease.withLock { hold in
+            if let proven = hold?.confirmedAt { hold?.confirmedAt = max(proven, instant) }
+        }
+    }
+
+    /// - Parameter holder: the new holder; empty if the Lease is free now.
+    package func recordLost(to holder: String) {
+        heldLease.withLock { $0?.newHolder = holder }
+    }
+
+    /// Records the Lease holder that a watch event shows. The event may be stale, so a different holder does not prove
+    /// that the Lease is lost. The client then only has to read the Lease again before its next write.
+    package func recordWatchedHolder(_ holder: String) {
+        heldLease.withLock { hold in
+            if let own = hold?.holder, own != holder { hold?.confirmedAt = .distantPast }
+        }
+    }
+
+    /// Returns the holder that took the Lease from `holder`. Nil if `holder` has not lost it.
+    package func newHolder(after holder: String) -> String? {
+        heldLease.withLock { $0?.holder == holder ? $0?.newHolder : nil }
+    }
+
+    package func state(at now: Instant) -> State {
+        heldLease.withLock { hold in
+            guard let hold else { return .confirmed }
+            if let newHolder = hold.newHolder { return .lost(to: newHolder) }
+            if let duration = hold.duration, hold.renewed + duration <= now {
+                return .expired(holder: hold.holder, duration: duration)
+            }
+            guard let freshness, now <= hold.confirmedAt + freshness else { return .unconfirmed(holder: hold.holder) }
+            return .confirmed
+        }
+    }
+
+    /// Returns the message of a run that has lost its Lease.
+    ///
+    /// - Parameter holder: the new holder; empty if the Lease is free now.
+    package static func lossMessage(to holder: String) -> String {
+        let cause = holder.isEmpty ? "its lock was broken" : "the cluster was taken over by \(holder)"
+        return "\(cause): this run stopped at once and changed nothing more"
+    }
+}
+
+extension ClusterAPIError {
+    /// The error for a write by a run that has lost its Lease.
+    package static func fenced(by holder: String) -> ClusterAPIError {
+        .refused(LeaseWriteGuard.lossMessage(to: holder))
+    }
+}
+
+extension Instant {
+    fileprivate static let distantPast = Instant(milliseconds: 0)
+}

@@ -1,0 +1,34 @@
+/// A way to connect to the Docker Engine API of one host, such as a Swarm manager.
+package protocol DockerConnectionRoute: Sendable {
+    /// The machine's name, for messages.
+    var name: String { get }
+
+    /// Opens a connection. Called again if the previous connection is broken.
+    ///
+    /// - Throws: `ControlError`; `.unreachable` if a retry may succeed.
+    func open() async throws -> any DockerConnection
+
+    /// Closes for good all resources that the route keeps open between connections, such as an SSH connection.
+    func close() async
+}
+
+/// An open connection to a Docker engine: its local socket, or a local socket that is forwarded to it.
+package protocol DockerConnection: Sendable {
+    /// The path of a Unix socket. Only the current user may open it, because access to a Docker engine equals root
+    /// access to its host.
+    var socket: String { get }
+
+    func close() async
+}
+
+/// The Docker engine of the computer on which Evenkeel runs.
+package struct LocalDockerEngine: DockerConnectionRoute, DockerConnection {
+    package let socket: String
+    package var name: String { socket }
+
+    /// - Parameter socket: the socket's path, for example `/var/run/docker.sock`.
+    package init(socket: String) { self.socket = socket }
+
+    package func open() async throws -> any DockerConnection { self }
+    package func close() async {}
+}

@@ -1,0 +1,79 @@
+import Foundation
+
+/// A route to one of a cluster's API servers: direct, or through an SSH tunnel.
+package protocol APIServerRoute: Sendable {
+    /// The machine or address that the route uses, for messages.
+    var name: String { get }
+
+    /// Opens a connection. Called again if the previous connection is broken.
+    ///
+    /// - Throws: `ControlError`; `.unreachable` if a retry may succeed.
+    func open() async throws -> any APIConnection
+
+    /// Permanently closes everything that the route itself keeps open.
+    func close() async
+}
+
+/// An open connection to one API server, made by an `APIRoute`.
+package protocol APIConnection: Sendable {
+    /// The server's URL and the user's credentials.
+    var config: Kubeconfig { get }
+    /// The address to connect to instead of the URL's host and port. The certificate must still match the URL.
+    var address: APIAddress? { get }
+    /// The server's name in messages.
+    var name: String { get }
+
+    /// True if the connection is still usable. Checked after a request has failed.
+    func isOpen() async -> Bool
+    /// Returns why the last attempt to connect failed in the tunnel, and clears that reason.
+    func takeFailure() -> String?
+    func close() async
+}
+
+package struct APIAddress: Hashable, Sendable {
+    package var host: String
+    package var port: Int
+
+    package init(host: String, port: Int) {
+        self.host = host
+        self.port = port
+    }
+}
+
+/// A direct connection from this machine to an API server, without a tunnel.
+struct DirectAPIServerRoute: APIServerRoute, APIConnection {
+    let config: Kubeconfig
+
+    var name: String { Self.displayName(config.server) }
+    var address: APIAddress? { nil }
+
+    func open() async throws -> any APIConnection { self }
+    func isOpen() async -> Bool { true }
+    func takeFailure() -> String? { nil }
+    func close() async {}
+
+    /// The server's URL as shown to users, without a trailing slash.
+    private static func displayName(_ server: String) -> String {
+        let shown = Kubeconfig.redacted(server)
+        return shown.hasSuffix("/") ? String(shown.dropLast()) : shown
+    }
+}
+
+extension Kubeconfig {
+    /// Returns one route for each endpoint, or a route to the kubeconfig's server if `endpoints` is empty.
+    package func routes(to endpoints: [String] = []) -> [any APIServerRoute] {
+        if endpoints.isEmpty { return [DirectAPIServerRoute(config: self)] }
+        return endpoints.map { endpoint in
+            var config = self
+            config.server = endpoint
+            if server.lowercased().hasPrefix("https:") { config.withholdCredentialsWithoutTLS() }
+            return DirectAPIServerRoute(config: config)
+        }
+    }
+
+    /// The host and port of the server's URL. Nil if the URL is invalid.
+    package var address: APIAddress? {
+        guard let url = URL(string: server), let host = url.host() else { return nil }
+        return APIAddress(host: host, port: url.port ?? (url.scheme == "http" ? 80 : 443))
+    }
+}

@@ -1,0 +1,32 @@
+package import BackendAPI
+import Support
+
+/// The records of `evenkeel maintain`: one key each in the ConfigMap `kube-system/evenkeel-maintenance`.
+extension KubernetesClient: MaintenanceRecordStore {
+    private static let recordsName = "evenkeel-maintenance"
+    /// The maximum number of attempts after write conflicts. The records for maintenance windows and for dead nodes
+    /// share one ConfigMap, and may be written at the same time.
+    private static let maxConflicts = 5
+
+    package var maintenanceRecords: (any MaintenanceRecordStore)? { self }
+
+    package func maintenanceRecord(named name: String) async throws -> String? {
+        try await retryPolicy.run { try await self.storedConfigMap(Self.recordsName)?.data[name] }
+    }
+
+    package func storeMaintenanceRecord(_ text: String, named name: String) async throws {
+        for attempt in 1...Self.maxConflicts {
+            let isStored = try await retryPolicy.run {
+                var map = try await self.storedConfigMap(Self.recordsName) ?? EvenkeelConfigMap(name: Self.recordsName)
+                map.data[name] = text
+                let answer = try await self.transport.exchange(map.writeRequest)
+                let status = APIStatus(answer)
+                if answer.isSuccess || status.code == 409 { return answer.isSuccess }
+                throw status.failure(map.writeRequest, at: self.transport.server)
+            }
+            if isStored { return }
+            DebugLog.retry("store-maintenance-record", attempt: attempt, reason: "write conflict")
+        }
+        throw ClusterAPIError.refused("configmap kube-system/\(Self.recordsName) changes faster than it can be written")
+    }
+}

@@ -1,0 +1,194 @@
+import ClusterModel
+
+/// The document is valid JSON, but contains no Kubernetes object.
+enum NotKubernetesObjectError: Error {
+    case unrecognized
+    /// A `Table` response, which the API renders for display.
+    case table
+    /// A `Status` response: the API server refused the request for the objects.
+    case errorStatus(String)
+}
+
+extension KubernetesObjectCollector {
+    /// The top-level fields of a JSON document.
+    private struct DocumentHeader {
+        var type = KubernetesObjectType()
+        var hasItems = false
+        /// The position of `items` in the JSON, for a second pass. Set only if the parser reached `items` before it
+        /// knew the kind of the items.
+        var items: JSONCursor?
+        var server: JSONCursor?
+        /// The `type` of a watch event. `changed` is the position of its object.
+        var eventType = ""
+        var changed: JSONCursor?
+        var message = ""
+        /// True if the list has a `continue` token, so more pages exist.
+        var hasMore = false
+    }
+
+    /// Reads one document: a list of any kind, or a single object.
+    ///
+    /// kubectl writes a list's `items` before its `kind`; the API server writes `kind` first. Items are parsed at once
+    /// if the list's kind is already known, or if each item has its own `kind`. Otherwise they are parsed in a second
+    /// pass.
+    mutating func readDocument(_ cursor: inout JSONCursor, _ shared: JSONParseCache, depth: Int = 0) throws {
+        if depth > Self.maxDepth { throw cursor.error("lists within lists, deeper than \(Self.maxDepth)") }
+        guard try cursor.peek() == .object else { return try readArray(&cursor, shared, depth) }
+        let start = cursor
+        var header = DocumentHeader()
+        try cursor.object { try readMember($1, &$0, of: &header, from: start, shared, depth) }
+        let type = header.type
+        if type.kind.isEmpty { return try readWithoutKind(header, from: start, shared, depth) }
+        if type.kind == "Table" { throw NotKubernetesObjectError.table }
+        if type.kind == "Status" { throw NotKubernetesObjectError.errorStatus(header.message) }
+        if let item = type.itemType, item.isKnown { kinds.insert(item.kind) }
+        if type.itemType?.kind == "Pod" {
+            gaps.podLists += 1
+            if header.hasMore { gaps.hasMorePods = true }
+        }
+        // An Evenkeel snapshot has the server version next to its items.
+        if type.kind == "List", var server = header.server { self.server = try APIServerVersion(json: &server) }
+        if var items = header.items { return try readItems(&items, of: type.itemType, shared, depth) }
+        if header.hasItems || type.isList { return }
+        var again = start
+        try read(type, &again, shared)
+    }
+
+    private mutating func readMember(
+        _ key: JSONStringSlice,
+        _ cursor: inout JSONCursor,
+        of header: inout DocumentHeader,
+        from start: JSONCursor,
+        _ shared: JSONParseCache,
+        _ depth: Int
+    ) throws {
+        switch key {
+        case "kind": header.type.kind = try cursor.text()
+        case "apiVersion": header.type.apiVersion = try cursor.text()
+        case "metadata":
+            guard try cursor.peek() == .object else { return try cursor.skip() }
+            try cursor.object(at: "continue") { header.hasMore = try $0.spanIfText()?.text.isEmpty == false }
+        case "items":
+            header.hasItems = true
+            if try header.type.itemType != nil || Self.itemsHaveKinds(cursor) {
+                return try readItems(&cursor, of: header.type.itemType, shared, depth)
+            }
+            header.items = cursor
+            try cursor.skip()
+        // These keys identify the output of `kubectl version` or `/version`, which is not a Kubernetes object.
+        case "serverVersion", "gitVersion":
+            header.server = key.is("gitVersion") ? start : cursor
+            try cursor.skip()
+        case "type": header.eventType = try cursor.spanIfText()?.text ?? ""
+        case "message": header.message = try cursor.spanIfText()?.text ?? ""
+        case "object":
+            header.changed = cursor
+            try cursor.skip()
+        case "namesReplacedAt": namesReplacedAt = try cursor.spanIfText().flatMap { Instant(text: $0.text) }
+        case "deprecatedAPIs", "notListed": try readFindings(&cursor, areAPIs: key.is("deprecatedAPIs"))
+        case "missingImages": try readMissingImages(&cursor)
+        case "apiServers": snapshotServerVersions = try readVersions(&cursor)
+        case "etcdMembers": etcdVersions = try readVersions(&cursor)
+        case "upgradeEvidence": evidence.merge(try PreUpgradeClusterFacts(json: &cursor))
+        default: try cursor.skip()
+        }
+    }
+
+    /// Reads which images with `imagePullPolicy: Never` each node lacks. An Evenkeel snapshot stores only these names,
+    /// instead of each node's full image list.
+    private mutating func readMissingImages(_ cursor: inout JSONCursor) throws {
+        guard try cursor.peek() == .object else { return try cursor.skip() }
+        try cursor.object { missingImages[$1.text] = Set(try $0.strings()) }
+    }
+
+    /// Reads the version of a control plane component on each node. An Evenkeel snapshot stores the versions instead of
+    /// the images of control plane pods.
+    private func readVersions(_ cursor: inout JSONCursor) throws -> [String: Version] {
+        guard try cursor.peek() == .object else {
+            try cursor.skip()
+            return [:]
+        }
+        return try cursor.map().compactMapValues { Version($0) }
+    }
+
+    /// Reads one of two lists in an Evenkeel snapshot: the deprecated APIs that are in use, or the kinds that could not
+    /// be listed.
+    private mutating func readFindings(_ cursor: inout JSONCursor, areAPIs: Bool) throws {
+        guard try cursor.peek() == .array else { return try cursor.skip() }
+        for fields in try cursor.list({ try $0.map() }) {
+            if areAPIs, let name = fields["name"] {
+                evidence.deprecatedAPIs.append(DeprecatedAPI(name: name, removedIn: fields["removedIn"] ?? ""))
+            } else if let note = SnapshotWarning(notListed: fields) {
+                notes.insert(note)
+            }
+        }
+    }
+
+    /// Reads a document without `kind`: a version, a watch event, or objects as client libraries write them.
+    private mutating func readWithoutKind(
+        _ header: DocumentHeader,
+        from start: JSONCursor,
+        _ shared: JSONParseCache,
+        _ depth: Int
+    ) throws {
+        if var server = header.server {
+            self.server = try APIServerVersion(json: &server)
+        } else if var changed = header.changed {
+            if header.eventType == "DELETED" { throw start.error("a watch that saw objects go: take a list instead") }
+            try readDocument(&changed, shared, depth: depth + 1)
+        } else if var items = header.items {
+            guard try Self.holdsObjects(items) else { throw NotKubernetesObjectError.unrecognized }
+            try readItems(&items, of: nil, shared, depth)
+        } else if !header.hasItems {
+            guard let type = try KubernetesObjectType(byFieldsOfObjectAt: start) else {
+                throw NotKubernetesObjectError.unrecognized
+            }
+            var again = start
+            try read(type, &again, shared)
+        }
+    }
+
+    /// Reads a bare array, as `jq .items` prints it.
+    private mutating func readArray(_ cursor: inout JSONCursor, _ shared: JSONParseCache, _ depth: Int) throws {
+        guard try cursor.peek() == .array, try Self.holdsObjects(cursor) else {
+            throw NotKubernetesObjectError.unrecognized
+        }
+        try readItems(&cursor, of: nil, shared, depth)
+    }
+
+    /// True if the array is empty, or its first item is a Kubernetes object.
+    private static func holdsObjects(_ cursor: JSONCursor) throws -> Bool {
+        var ahead = cursor
+        guard try ahead.peek() == .array else { return false }
+        try ahead.take("[")
+        if ahead.takeIf("]") { return true }
+        return try KubernetesObjectType(ofObjectAt: ahead) != nil
+            || KubernetesObjectType(byFieldsOfObjectAt: ahead) != nil
+    }
+
+    /// True if the first item of the array has a `kind`.
+    private static func itemsHaveKinds(_ cursor: JSONCursor) throws -> Bool {
+        var ahead = cursor
+        guard try ahead.peek() == .array else { return false }
+        try ahead.take("[")
+        return ahead.takeIf("]") ? false : try KubernetesObjectType(ofObjectAt: ahead) != nil
+    }
+
+    private static let maxDepth = 16
+
+    private mutating func readItems(
+        _ cursor: inout JSONCursor,
+        of type: KubernetesObjectType?,
+        _ shared: JSONParseCache,
+        _ depth: Int
+    ) throws {
+        try cursor.array { cursor in
+            let own =
+                try type ?? KubernetesObjectType(ofObjectAt: cursor) ?? KubernetesObjectType(byFieldsOfObjectAt: cursor)
+            guard let type = own else { return try cursor.skip() }
+            if type.isList { return try readDocument(&cursor, shared, depth: depth + 1) }
+            try read(type, &cursor, shared)
+            shared.releasePages(cursor)
+        }
+    }
+}

@@ -1,0 +1,74 @@
+import ClusterModel
+import Config
+import Execution
+import NodeAccess
+import Planning
+import Rollout
+
+/// The results of a playbook's `needed` script, which checks on each node whether the node needs maintenance.
+struct UpToDateCheckResults: Sendable {
+    /// The nodes that need no maintenance.
+    var upToDate: [String] = []
+    /// A finding for each node on which the `needed` script could not determine whether maintenance is needed.
+    var unknown: [Finding] = []
+
+    init() {}
+}
+
+extension ChosenPlaybook {
+    /// Runs the playbook's `needed` script over SSH, to find out which of the selected nodes need maintenance. A node
+    /// that gives no answer stays in the plan, and the run checks that node again. If no node answers, the result has a
+    /// blocking finding.
+    ///
+    /// - Parameter script: the playbook's `needed` script.
+    func runNeededScript(
+        of request: PlanRequest,
+        needed script: String,
+        in cluster: Cluster,
+        _ access: SSHAccessResolver,
+        become: SSHSettings.PrivilegeEscalation,
+        sudoPassword: String?
+    ) async throws -> UpToDateCheckResults {
+        let nodes = cluster.nodes.filter(request.includes)
+        var runner = try await access.parallelRunner(nodes)
+        runner.options.usesSudo = become == .sudo
+        runner.options.sudoPassword = sudoPassword
+        runner.options.secrets = work.secrets
+        let servers = cluster.controlPlane.servers.keys
+        let first = nodes.first { servers.contains($0.name) }?.name
+        let variables = Dictionary(
+            uniqueKeysWithValues: nodes.map { node in
+                let role = PlaybookNodeRole(of: node.name, first: first, isServer: servers.contains(node.name))
+                return (node.name, self.variables(for: node, as: role, target: request.installedVersion))
+            }
+        )
+        let answers = try await runner.eachWithProgress { shell, target in
+            try await shell.ask(
+                needed: script,
+                on: target,
+                variables: variables[target.node, default: [:]],
+                takesLock: false
+            )
+        }
+        try answers.requireUninterrupted("nothing is planned")
+        var result = UpToDateCheckResults()
+        var failures: [(node: String, reason: String)] = []
+        for (target, outcome) in answers {
+            switch outcome {
+            case .success(let answer) where answer.outcome == .alreadyDone: result.upToDate.append(target.node)
+            case .success(let answer) where answer.outcome == .failed: failures.append((target.node, answer.cause))
+            case .success: break
+            case .failure(let error): failures.append((target.node, "\(error)"))
+            }
+        }
+        result.unknown = failures.map { node, reason in
+            var finding = Finding(.neededFailed(reason), on: node)
+            if failures.count < answers.count {
+                Console.printNote("evenkeel: \(node) stays in the plan: needed: \(reason)")
+                (finding.severity, finding.subject) = (.warning, nil)
+            }
+            return finding
+        }
+        return result
+    }
+}

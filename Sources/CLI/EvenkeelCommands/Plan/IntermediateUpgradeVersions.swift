@@ -1,0 +1,58 @@
+import ClusterModel
+import Planning
+import Support
+
+/// The versions that an upgrade passes on its way to the target version, as given by `--through`. Each is a patch
+/// release of an earlier minor version.
+struct IntermediateUpgradeVersions {
+    /// The versions as the user typed them.
+    private let texts: [String]
+    /// The parsed versions, the oldest first.
+    let versions: [Version]
+
+    /// - Throws: ``UserError`` if a text is not a full version such as `1.34.2`, or its minor version is not older than
+    ///   `target`.
+    init(_ texts: [String], before target: Version) throws {
+        var found: [Version] = []
+        for text in texts {
+            func refuse(_ reason: String) -> UserError { UserError("--through \(text): \(reason)", isUsage: true) }
+            guard let stop = Version(text), stop.patch != nil else {
+                throw refuse("is not a version with a patch: write it as 1.35.6")
+            }
+            guard stop.major == target.major, stop.minor < target.minor else {
+                throw refuse("is not a minor version before \(target): remove this option")
+            }
+            if let other = found.first(where: { $0.minor == stop.minor }) {
+                throw refuse(
+                    "the upgrade passes through v\(stop.major).\(stop.minor) once, and \(other) is named already"
+                )
+            }
+            found.append(stop)
+        }
+        (self.texts, versions) = (texts, found.sorted())
+    }
+
+    /// Returns a note if workers are drained more often than the version skew policy of Kubernetes requires. Otherwise
+    /// nil.
+    static func noteOnWorkers(of request: PlanRequest, in cluster: Cluster) -> String? {
+        var shorter = request
+        shorter.skipsMinors = true
+        let drains = [request, shorter].map {
+            UpgradePath(of: $0, in: cluster)?.hops.map(\.workers.count).reduce(0, +) ?? 0
+        }
+        guard drains[0] > drains[1] else { return nil }
+        return "workers go through every minor, as \(cluster.skewPolicy.name) supports nothing else: "
+            + "\(drains[0]) drains; with --skip-minors \(drains[1])"
+    }
+
+    /// Returns a note on the `--through` versions that no node will be upgraded to. Nil if all versions are used. For
+    /// example, a node that already runs 1.34.1 is not upgraded to 1.34.2 on its way to 1.35.
+    func note(on request: PlanRequest, in cluster: Cluster) -> String? {
+        guard let path = UpgradePath(of: request, in: cluster), !path.hops.isEmpty else { return nil }
+        let unused = texts.filter { text in Version(text).map(path.unusedIntermediateVersions.contains) ?? false }
+        if unused.isEmpty { return nil }
+        let hopVersions = path.hops.map { "\($0.version)" }.joined(separator: ", ")
+        let options = unused.map { "--through \($0)" }.joined(separator: " ")
+        return "\(options): no node stops there (the upgrade passes through \(hopVersions))"
+    }
+}

@@ -1,0 +1,79 @@
+import ClusterModel
+import Execution
+import NodeAccess
+import Planning
+import Support
+
+extension SSHAccessForPlan {
+    /// The maximum number of nodes that are checked at the same time. Each node needs one SSH connection.
+    private static let maxConcurrentChecks = 128
+
+    /// Runs the playbook's preflight checks on the nodes in parallel.
+    ///
+    /// - Parameters:
+    ///   - waves: the plan's waves, which show the versions that each node is upgraded through.
+    ///   - asksNeeded: if true, first runs the playbook's `needed` script, and skips the checks on a node that needs no
+    ///     maintenance.
+    ///   - keepsUploads: see ``NodePreflightJob/keepsUploads``.
+    /// - Returns: the results by node name.
+    func preflight(
+        of nodes: Set<String>,
+        in waves: [Wave],
+        through shell: SSHNodeShell,
+        asksNeeded: Bool,
+        keepsUploads: Bool
+    ) async throws -> [String: PlaybookPreflightResult] {
+        var versions: [String: [Version]] = [:]
+        for wave in waves {
+            for node in wave.nodes { versions[node, default: []] += wave.version.map { [$0] } ?? [] }
+        }
+        let work = jobs.jobsWithWork.filter { nodes.contains($0.target.node) }.map { job in
+            NodePreflightTask(
+                target: job.target,
+                requires: requires,
+                needed: asksNeeded ? job.needed : nil,
+                checks: job.preflight,
+                steps: job.preparations + job.steps,
+                variablesPerHop: Self.rounds(of: job, through: versions[job.target.node, default: []]),
+                keepsUploads: keepsUploads
+            )
+        }
+        return try await ProgressNotice.forTerminal(MonotonicWallClock()).during(
+            "checking \(work.count.counted("machine"))"
+        ) {
+            try await Self.check(work, through: shell, closesConnections: !keepsUploads)
+        }
+    }
+
+    /// Returns one set of script variables for each version that the node is upgraded through. The preflight checks run
+    /// once with each set, as an upgrade from the previous version.
+    private static func rounds(of job: NodePlaybookTask, through versions: [Version]) -> [[String: String]] {
+        if versions.isEmpty { return [job.variables] }
+        return zip(versions, [nil] + versions.map(Optional.some)).map { job.variables(towards: $0, from: $1) }
+    }
+
+    private static func check(
+        _ jobs: [NodePreflightTask],
+        through shell: SSHNodeShell,
+        closesConnections: Bool
+    ) async throws -> [String: PlaybookPreflightResult] {
+        try await withThrowingTaskGroup(of: (String, PlaybookPreflightResult).self) { group in
+            var waiting = jobs[...]
+            func add() {
+                guard let job = waiting.popFirst() else { return }
+                group.addTask {
+                    let result = try await shell.preflight(job)
+                    if closesConnections { await shell.closeConnection(job.target) }
+                    return (job.target.node, result)
+                }
+            }
+            for _ in 0..<maxConcurrentChecks { add() }
+            var results: [String: PlaybookPreflightResult] = [:]
+            while let (node, result) = try await group.next() {
+                results[node] = result
+                add()
+            }
+            return results
+        }
+    }
+}

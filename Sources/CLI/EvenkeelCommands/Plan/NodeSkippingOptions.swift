@@ -1,0 +1,45 @@
+import ArgumentParser
+import ClusterModel
+import Config
+import NodeAccess
+import Planning
+
+/// The option `--only-needed`. During planning, it checks on each node whether the node needs the playbook's
+/// maintenance at all.
+struct NodeSkippingOptions: ParsableArguments {
+    @Flag(
+        help: """
+            Run the playbook's `needed` check on every node over SSH, and skip nodes that are up to date.
+            """
+    )
+    var onlyNeeded = false
+
+    /// Runs the playbook's `needed` script on the requested nodes, if the option is set.
+    func answers(
+        of request: PlanRequest,
+        _ playbook: ChosenPlaybook?,
+        _ settings: Settings,
+        _ clusterOptions: ClusterOptions,
+        sudoPassword: String?,
+        in cluster: Cluster
+    ) async throws -> UpToDateCheckResults {
+        guard onlyNeeded else { return UpToDateCheckResults() }
+        guard let playbook, let script = playbook.needed else {
+            throw CommandError(
+                "--only-needed: the playbook has no `needed` to ask: write one, or remove this option",
+                code: .usage
+            )
+        }
+        guard request.returnsNodes else {
+            throw CommandError("--only-needed: does not apply to a replacement: remove this option", code: .usage)
+        }
+        return try await playbook.runNeededScript(
+            of: request,
+            needed: script,
+            in: cluster,
+            try SSHAccessResolver(settings, clusterOptions),
+            become: settings.ssh.become,
+            sudoPassword: sudoPassword
+        )
+    }
+}

@@ -1,0 +1,206 @@
+import ClusterModel
+import Planning
+import Reporting
+
+/// Renders the obstacles: the findings that block the maintenance of nodes. Each cause appears once, with the affected
+/// objects, the advice on how to solve it, and the number of blocked nodes.
+struct DrainObstacleRenderer {
+    private let causes: [BlockingCause]
+    private let terms: OrchestratorWording
+    /// The control-plane nodes that cannot be upgraded, and that therefore block the upgrade of other nodes.
+    private let awaited: Set<String>
+
+    /// The maximum number of causes to show without `--verbose`.
+    private static let maxCauses = 12
+    /// The maximum number of lines that list the affected objects of one cause.
+    private static let maxNameLines = 4
+    /// The maximum number of detailed reasons, one for each affected object, to show under one group of findings.
+    private static let maxReasons = 3
+
+    /// - Parameter terms: the words that the orchestrator uses for pods and PDBs, such as "task" in Swarm.
+    init(_ findings: [Finding], _ terms: OrchestratorWording = OrchestratorWording()) {
+        self.terms = terms
+        let groups = FindingGroup.all(findings.filter { $0.severity == .obstacle }) { finding in
+            FindingGroup.GroupingKey(
+                rule: finding.rule,
+                severity: finding.severity,
+                fix: finding.genericFix,
+                subject: Self.subject(of: finding)
+            )
+        }
+        awaited = Set(findings.flatMap(\.waitsFor))
+        let reasons = Self.reasons(in: groups)
+        let all = groups.enumerated().map { index, cause in
+            let blocked = reasons.filter { $0.value.contains(index) }
+            let freed = blocked.filter { $0.value.count == 1 }.keys.sorted()
+            return BlockingCause(group: cause, blocked: cause.nodes.union(blocked.keys), freed: freed, index: index)
+        }
+        causes = all.sorted { $0.rank.lexicographicallyPrecedes($1.rank) }
+    }
+
+    /// Maps each node to the indices of the finding groups that block it. If a node must wait for a blocked
+    /// control-plane node, the groups of that control-plane node count for it too.
+    private static func reasons(in groups: [FindingGroup]) -> [String: Set<Int>] {
+        var own: [String: Set<Int>] = [:]
+        for (index, group) in groups.enumerated() {
+            for finding in group.findings where finding.waitsFor.isEmpty {
+                if let node = finding.node { own[node, default: []].insert(index) }
+            }
+        }
+        var all = own
+        for finding in groups.flatMap(\.findings) {
+            guard let node = finding.node else { continue }
+            for other in finding.waitsFor { all[node, default: []].formUnion(own[other] ?? []) }
+        }
+        return all
+    }
+
+    /// A group of blocking findings, with the nodes that it blocks. `freed` lists the nodes that no other group blocks.
+    private struct BlockingCause {
+        var group: FindingGroup
+        /// The nodes that this cause blocks directly, and the nodes that cannot be upgraded before those nodes.
+        var blocked: Set<String>
+        var freed: [String]
+        var index: Int
+
+        /// The sort key: the cause whose removal unblocks the most nodes comes first. The cause "the control plane must
+        /// be upgraded first" comes last.
+        var rank: [Int] {
+            [group.first.rule == .controlPlaneFirst ? 1 : 0, -freed.count, -blocked.count, index]
+        }
+    }
+
+    /// Renders the advice that unblocks the most nodes, and lists those nodes. Empty if no finding blocks the plan.
+    func bestFixLines(_ style: TextLayoutOptions) -> [String] {
+        guard let cause = causes.first else { return [] }
+        let group = cause.group
+        let subject = group.subjects.count == 1 ? group.subjects[0] : "\(group.headline(in: terms))"
+        let id = group.first.rule.rawValue
+        let starts = ["Fix \(subject) [\(id)]: ", "Fix \(subject): ", "Fix [\(id)]: ", "Fix: "]
+        let fix = FindingFixRenderer(group.fix, style).summary(
+            starts,
+            style,
+            mayOmitExplanation: group.first.fact == nil
+        )
+        if group.nodes.isEmpty { return fix }
+        let nodes = cause.freed.isEmpty ? cause.blocked.sorted() : cause.freed
+        let start =
+            cause.freed.isEmpty
+            ? "It blocks, together with other causes: " : "That frees \(nodes.count.counted("node")): "
+        return fix + TextWrapper.list(nodes, width: style.width, indent: start, maxLines: 1)
+    }
+
+    /// Returns the text by which blocking findings are grouped. Each PDB forms its own group, to show how many nodes it
+    /// blocks. Findings about a node itself, or about no node, are grouped by their message.
+    private static func subject(of finding: Finding) -> LocalizableMessage {
+        if Finding.Rule.machineRules.contains(finding.rule) { return finding.problem }
+        if finding.budget != nil || Self.budgetRules.contains(finding.rule) { return "\(finding.name)" }
+        return finding.node == nil || finding.name == finding.node ? finding.genericMessage : ""
+    }
+
+    /// The rules about PDBs. Their findings may name no PDB object, because Evenkeel also applies a disruption limit to
+    /// workloads without a PDB.
+    private static let budgetRules: Set<Finding.Rule> = [.impossibleBudget, .exhaustedBudget, .unhealthyPods]
+
+    func lines(_ style: TextLayoutOptions) -> [String] {
+        if causes.isEmpty { return [] }
+        let blocked = causes.reduce(into: Set<String>()) { $0.formUnion($1.group.nodes) }
+        let columns = blocked.count > 1 && causes.count > 1 ? "  BLOCKS  FREES NODES" : ""
+        let width = style.textWidth - columns.count
+        // Always show all problems that were found on the nodes' machines, even beyond `maxCauses`, so that the user
+        // can solve them all at once.
+        let shown = causes.enumerated().filter { style.isVerbose || $0 < Self.maxCauses || $1.group.isAboutMachines }
+            .map(
+                \.element
+            )
+        var lines = [padded("FIX THIS, what frees most nodes first", to: width, columns)]
+        for cause in shown {
+            let (cause, blocks, freed) = (cause.group, cause.blocked, cause.freed.count)
+            let heads = TextWrapper.lines(
+                "\(cause.headline(in: terms)) [\(cause.tag)]",
+                width: width,
+                rest: "    "
+            )
+            let numbers = columns.isEmpty ? "" : rightAligned(blocks.count, 8) + rightAligned(freed, 13)
+            let head = TextStyle.bold.apply(to: heads[0], color: style.usesColor)
+            lines.append(head + padded(heads[0], to: width, numbers).dropFirst(heads[0].count))
+            lines += heads.dropFirst()
+            lines += details(of: cause, blocking: blocks, style)
+        }
+        if causes.count > shown.count {
+            lines.append("and \(causes.count - shown.count) more causes: see them with --verbose")
+        }
+        return lines + waiverHint(style)
+    }
+
+    private func details(of cause: FindingGroup, blocking blocked: Set<String>, _ style: TextLayoutOptions) -> [String]
+    {
+        let indent = "    "
+        if cause.isAboutMachines { return cause.machineDetails(style) }
+        if cause.hasReasons {
+            return reasons(of: cause, style) + FindingFixRenderer(cause.fix, style).lines(style, indent: indent)
+        }
+        let isOne = cause.subjects.count == 1
+        let nodes = blocked.sorted()
+        // Do not list a single node that the headline already names.
+        let isMentioned = nodes.count == 1 && cause.first.problem.mentions(nodes[0])
+        let names = isOne ? (isMentioned ? [] : nodes) : cause.subjectsWithNodes(namingEachNode: style.isVerbose)
+        let maxLines = style.isVerbose ? nil : isOne ? 1 : Self.maxNameLines
+        let list = TextWrapper.list(
+            names,
+            width: style.textWidth,
+            indent: indent + (isOne ? "blocks " : ""),
+            maxLines: maxLines
+        ) {
+            "and \($0) more (--verbose)"
+        }
+        return (names.isEmpty ? [] : list) + FindingFixRenderer(cause.fix, style).lines(style, indent: indent)
+    }
+
+    /// Renders a separate reason for each affected object, because the advice may refer to numbers and names in those
+    /// reasons.
+    private func reasons(of cause: FindingGroup, _ style: TextLayoutOptions) -> [String] {
+        let groups = cause.byReason
+        let shownCount = style.isVerbose ? groups.count : Self.maxReasons
+        func list(_ names: [String], _ indent: String) -> [String] {
+            let maxLines = style.isVerbose ? nil : Self.maxNameLines
+            return TextWrapper.list(names, width: style.textWidth, indent: indent, maxLines: maxLines) {
+                "and \($0) more (--verbose)"
+            }
+        }
+        var lines: [String] = []
+        for group in groups.prefix(shownCount) {
+            lines += TextWrapper.lines(group.first.message, width: style.textWidth, first: "    ", rest: "        ")
+            let others = group.others.subjectsWithNodes(namingEachNode: style.isVerbose)
+            if !others.isEmpty { lines += list(others, "        the same is true for ") }
+        }
+        let rest = groups.dropFirst(shownCount).flatMap { $0.subjectsWithNodes(namingEachNode: false) }
+        return rest.isEmpty ? lines : lines + ["    others (--verbose says why):"] + list(rest, "        ")
+    }
+
+    /// Renders an example of the `--waive` option, with which the user accepts a finding. If findings block the control
+    /// plane, an option is listed for each of them. Accepting only one would upgrade only a part of the control plane.
+    private func waiverHint(_ style: TextLayoutOptions) -> [String] {
+        let waivable = causes.flatMap(\.group.findings).filter { $0.rule.isWaivable && $0.subject != nil }
+        guard let first = waivable.first else { return [] }
+        let ofControlPlane = waivable.filter { $0.node.map(awaited.contains) ?? false }
+        var seen: Set<String> = []
+        let options = (ofControlPlane.isEmpty ? [first] : ofControlPlane)
+            .map { "    --waive \"\($0.rule.rawValue) \($0.subject ?? "") until YYYY-MM-DD: REASON\"" }
+            .filter { seen.insert($0).inserted }
+        let intro =
+            options.count == 1
+            ? "To accept one of these instead, plan again with a waiver:"
+            : "To accept what blocks the control plane instead, plan again with all of these waivers:"
+        return [intro] + options
+    }
+
+    private func padded(_ text: String, to width: Int, _ rest: String) -> String {
+        if rest.isEmpty { return text }
+        return text + String(repeating: " ", count: max(0, width - TerminalText.width(text))) + rest
+    }
+
+    private func rightAligned(_ number: Int, _ width: Int) -> String {
+        String(repeating: " ", count: max(0, width - "\(number)".count)) + "\(number)"
+    }
+}

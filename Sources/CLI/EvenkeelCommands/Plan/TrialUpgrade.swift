@@ -1,0 +1,168 @@
+import BackendAPI
+import ClusterModel
+import Config
+import Execution
+import Planning
+import Rollout
+import Storage
+import Support
+
+/// A trial upgrade: a first phase of an upgrade that can still be rolled back. The control plane gets the new version,
+/// but emulates the old one.
+///
+/// Source: KEP-4330. Only the tested cases are allowed: an upgrade by one minor version, from 1.33 on.
+struct TrialUpgrade {
+    private let step: TrialPhase
+    private let servers: [String]
+
+    private static let first = Version(major: 1, minor: 33)
+
+    /// - Throws: ``CommandError`` if a rollback cannot be guaranteed for this upgrade.
+    init(to target: Version, on cluster: Cluster) throws {
+        func refuse(_ why: String) -> CommandError { CommandError("--trial: \(why)") }
+        servers = cluster.controlPlane.servers.keys.sorted()
+        if servers.isEmpty { throw refuse("the control plane is not on nodes of this cluster: ask who runs it") }
+        let versions = servers.compactMap { cluster.node($0).flatMap(cluster.apiVersion) }
+        guard let from = cluster.serverVersion ?? versions.max() else {
+            throw refuse("the API server's version is not known: name it with --server-version")
+        }
+        if let emulated = cluster.emulatedVersion, emulated.minor != from.minor {
+            throw refuse("the API server behaves as \(emulated) already: confirm that trial, or go back, first")
+        }
+        guard target.minorsAhead(of: from) == 1 else {
+            throw refuse("leads over one minor, and \(target) is not the one after \(from)")
+        }
+        if from < Self.first { throw refuse("is possible from \(Self.first) on, and the API server has \(from)") }
+        if target.patch == nil { throw refuse("needs the patch too: write --to \(target.major).\(target.minor).PATCH") }
+        step = TrialPhase(.trial, from: from, to: target)
+    }
+
+    /// Changes the plan request into one for a trial upgrade: only the control plane is upgraded, and it emulates the
+    /// old version.
+    func apply(to request: inout PlanRequest) throws {
+        if let node = servers.first(where: request.skippedNodes.contains) {
+            throw CommandError("--trial: the settings skip \(node), and the whole control plane takes part")
+        }
+        request.trialPhase = step
+        request.nodeNames = servers
+    }
+}
+
+/// Plans the end of a trial upgrade, in which the upgraded control plane still emulates the old version. The plan
+/// either confirms the upgrade or rolls it back. It uses the live cluster, and the playbook and policy of the trial
+/// upgrade.
+struct TrialUpgradeEndPlanner {
+    private let kind: TrialPhase.Kind
+
+    /// - Parameter kind: whether to confirm the trial upgrade (the phase that can still be rolled back) or to roll it
+    ///   back.
+    init(kind: TrialPhase.Kind) { self.kind = kind }
+
+    private var option: String { kind == .confirm ? "--finish-upgrade" : "--rollback" }
+
+    /// - Parameter waivers: the findings that the user has accepted in the settings. They apply in addition to those
+    ///   accepted for the trial upgrade.
+    /// - Throws: ``CommandError`` if the last run was not a trial upgrade (`--trial`), or a rollback is no longer
+    ///   possible.
+    func plan(
+        on backend: any ClusterBackend,
+        _ settings: Settings,
+        waivers: [Waiver],
+        state: String?
+    ) async throws -> LoadedPlan {
+        let name = await ClusterIdentity(of: backend, settings)
+        let file = try StateFolder.file(state: state, cluster: name)
+        try StateFolder.require(file)
+        let journal = try SQLiteJournal.open(path: file)
+        guard let history = try await lastTrialRun(in: journal), let trial = history.plan.request.trialPhase,
+            trial.kind == .trial
+        else { throw noTrial() }
+        guard history.state == .finished else {
+            throw CommandError("\(option): the trial \(history.record.id) is not over yet: see `evenkeel status`")
+        }
+        let cluster = try await backend.snapshot()
+        var old = history.plan
+        old.policy.waivers += waivers.filter { !history.plan.policy.waivers.contains($0) }
+        let plan = try plan(after: trial, old, on: cluster)
+        return try LoadedPlan(text: plan.text(), named: "the plan for \(option)")
+    }
+
+    /// Returns the most recent run. Skips runs that were meant to confirm a trial upgrade (`--finish-upgrade`), but
+    /// were aborted.
+    private func lastTrialRun(in journal: SQLiteJournal) async throws -> RunHistory? {
+        let runs = try await journal.runs()
+        for record in runs {
+            let history = try await RunHistory.read(record, from: journal, isLast: record.id == runs.first?.id)
+            if history.state != .aborted || history.plan.request.trialPhase?.kind != .confirm { return history }
+        }
+        return nil
+    }
+
+    /// Throws unless every API server still emulates the old version. Even one API server without emulation could store
+    /// objects that the old version cannot handle after a rollback.
+    private func requireOldBehaviour(of version: Version, on cluster: Cluster) throws {
+        let others = cluster.effectiveServerVersions.filter { $0.value.minor != version.minor }
+        let behaviour = cluster.emulatedVersion
+        if others.isEmpty, behaviour?.minor == version.minor { return }
+        let who = others.keys.min().map { "the API server of \($0)" } ?? "the API server"
+        throw CommandError(
+            "--rollback: \(who) no longer behaves as \(version), so a rollback may not be safe"
+        )
+    }
+
+    private func noTrial() -> CommandError {
+        CommandError("\(option): the last run was no trial: begin one with `evenkeel plan upgrade --trial`")
+    }
+
+    private func plan(after trial: TrialPhase, _ old: Plan, on cluster: Cluster) throws -> Plan {
+        if kind == .back { try requireOldBehaviour(of: trial.from, on: cluster) }
+        var request = old.request
+        if kind == .confirm {
+            request.purpose = .upgrade(to: trial.to)
+            request.nodeNames = nil
+            request.trialPhase = TrialPhase(.confirm, from: trial.from, to: trial.to)
+        } else {
+            request.trialPhase = TrialPhase(.back, from: trial.to, to: trial.from)
+        }
+        let planner = Planner(
+            cluster: cluster,
+            policy: old.policy,
+            request: request,
+            playbook: old.playbook,
+            createdAt: MonotonicWallClock().now
+        )
+        let plan = try planner.verified(planner.plan(), on: cluster)
+        // The plan must include every control plane node. Otherwise fail, so that the user tries again later: a partial
+        // plan would leave the control plane on two versions.
+        let servers = cluster.controlPlane.servers.keys
+        if let node = servers.sorted().first(where: { !plan.nodes.contains($0) }) {
+            let causes = plan.obstacles.filter { $0.rule != .controlPlaneFirst }
+            let obstacle = causes.first { $0.node == node } ?? causes.first
+            let why = obstacle.map { "\($0.message): \($0.fix)" } ?? "it is not part of the plan"
+            throw CommandError("\(option): \(node) cannot leave now: \(why)", code: .nothingPlanned)
+        }
+        return plan
+    }
+}
+
+/// Checks after a rollback that the API server still admits the pods of all workloads. The old version rejects pods
+/// that use features it does not know. Such pods could not be recreated after a drain.
+enum PodAdmissionCheck {
+    /// Runs the check and prints the result.
+    static func runAndPrint(_ backend: any ClusterBackend) async throws {
+        guard let health = backend.health else { return }
+        do {
+            let trial = try await health.dryRunPodTemplates()
+            Console.printNote("evenkeel: \(text(trial))")
+        } catch let error as ClusterAPIError {
+            Console.printNote("evenkeel: cannot try whether all workloads can still make pods: \(error)")
+        }
+    }
+
+    private static func text(_ trial: PodDryRunResult) -> String {
+        if trial.refused.isEmpty { return "all \(trial.tried.counted("workload")) can still make pods" }
+        let lines = trial.refused.sorted { $0.key < $1.key }.map { "  \($0.key): \($0.value)" }
+        return "\(trial.refused.count) of \(trial.tried.counted("workload")) cannot make new pods on this version. "
+            + "Change them before you drain a node:\n" + lines.joined(separator: "\n")
+    }
+}

@@ -1,0 +1,45 @@
+import Availability
+import ClusterModel
+import Config
+import Foundation
+import Reporting
+import Support
+
+/// Checks names against the recorded nodes and workloads, so that a misspelt name gives an error instead of an empty
+/// report.
+struct ReportFilterValidator {
+    private let nodes: [String]
+    /// The workloads, each as `NAMESPACE/NAME`.
+    private let workloads: [String]
+
+    /// The maximum number of names in an error message.
+    private static let maxListedNames = 8
+
+    /// - Parameter now: names from all records up to this time are accepted, including records from before the report's
+    ///   period.
+    init(in history: AvailabilityHistory, upTo now: Instant) {
+        let always = TimeRange(from: Instant(milliseconds: 0), to: now)
+        let report = history.report(on: ReportPeriod(always, name: "always", zone: .current))
+        let planned = report.runs.flatMap { $0.maintenances.map(\.node) + $0.skippedNodes.map(\.node) }
+        nodes = Set(report.nodes.map(\.node) + planned).sorted()
+        workloads = Set(report.workloads.map(\.workload) + report.probes.map(\.workload)).sorted()
+    }
+
+    /// - Throws: ``UserError`` if nodes are recorded, but none with this name.
+    func check(node: String) throws {
+        try check("--node \(node)", "node", nodes) { $0 == node }
+    }
+
+    /// - Throws: ``UserError`` if workloads are recorded, but none that matches the pattern.
+    func check(workload: String) throws {
+        let pattern = GlobPattern(workload)
+        try check("--workload \(workload)", "workload", workloads) { pattern.matches($0) }
+    }
+
+    private func check(_ option: String, _ kind: String, _ known: [String], _ isMeant: (String) -> Bool) throws {
+        if known.isEmpty || known.contains(where: isMeant) { return }
+        let names =
+            known.prefix(Self.maxListedNames).joined(separator: ", ") + (known.count > Self.maxListedNames ? ", …" : "")
+        throw UserError("\(option): no such \(kind) is recorded: correct the name (there are \(names))", isUsage: true)
+    }
+}

@@ -1,0 +1,55 @@
+import ClusterModel
+import Execution
+import Foundation
+import LibCrypto
+import Rollout
+
+extension CurrentUser {
+    /// Returns the holder name for Evenkeel's Lease: the user's name, plus a short hash of this computer's host name
+    /// and the journal path.
+    static func holder(journal file: String) -> String {
+        let path = URL(fileURLWithPath: file).standardizedFileURL.path
+        let tail = SHA256.digest(of: "\(ProcessInfo.processInfo.hostName) \(path)".utf8).prefix(4).hexadecimal
+        return "\(name) \(tail)"
+    }
+}
+
+extension RunRecord {
+    /// Creates the record of a new run.
+    ///
+    /// - Parameter cluster: the name of the cluster in the record.
+    init(of source: LoadedPlan, cluster: String, at now: Instant) {
+        let tail = SHA256.digest(of: "\(now)\(source.text)\(CurrentUser.processID)".utf8).prefix(3).hexadecimal
+        let moment = "\(now)".prefix(19).filter { $0.isNumber }
+        self.init(
+            id: "run-\(moment)-\(tail)",
+            startedAt: now,
+            startedBy: CurrentUser.name,
+            cluster: cluster,
+            plan: source.text
+        )
+    }
+}
+
+extension RunSession {
+    /// Creates the journal entry that describes the Evenkeel process which executes the run.
+    ///
+    /// - Parameter release: the version of Evenkeel.
+    init(
+        on run: RunRecord,
+        steps: [String: [String]],
+        inputs: [String: String],
+        files: [String: String]?,
+        release: String
+    ) {
+        self.init(
+            user: CurrentUser.name,
+            process: CurrentUser.processID,
+            release: release,
+            plan: LoadedPlan.digest(of: run.plan),
+            steps: NodeGroupSteps.lists(of: steps),
+            inputs: inputs,
+            files: files
+        )
+    }
+}

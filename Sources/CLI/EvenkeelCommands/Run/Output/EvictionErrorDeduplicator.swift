@@ -1,0 +1,15 @@
+import Rollout
+
+/// Filters repeated eviction refusals. An eviction is retried many times, and only a changed reason is worth printing.
+struct EvictionErrorDeduplicator: Sendable {
+    /// The last refusal reason, by pod UID.
+    private var last: [String: String] = [:]
+
+    init() {}
+
+    /// True if the event is a refusal with the same reason as the pod's previous one.
+    mutating func repeats(_ event: RunEvent) -> Bool {
+        guard case .evictionRefused(_, _, let uid, let reason, _) = event else { return false }
+        return last.updateValue(reason, forKey: uid) == reason
+    }
+}

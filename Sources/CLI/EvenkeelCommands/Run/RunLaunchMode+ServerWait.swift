@@ -1,0 +1,52 @@
+import BackendAPI
+import Execution
+import Rollout
+import Storage
+import Support
+
+extension RunLaunchMode {
+    /// Returns an object that lets the command wait for an unreachable API server, if the command continues a run from
+    /// a local journal. Reads only local files, because the cluster may be down.
+    ///
+    /// Nil if there is no such run. The command then should not wait, because a connection error more likely means a
+    /// wrong address.
+    ///
+    /// - Parameters:
+    ///   - state: the folder from `--state-dir`.
+    ///   - cluster: the cluster's name; nil if it can only be read from the cluster.
+    func serverWait(state: String?, cluster: String?) async -> APIServerWaiter? {
+        for file in StateFolder.journals(state: state) {
+            // A journal that cannot be read is reported later, when the run opens it.
+            guard let history = await tryOrLog({ try await Self.lastRun(in: file) }), history.isStopped else {
+                continue
+            }
+            if state == nil, let cluster, history.record.cluster != cluster { continue }
+            if case .execute(let source) = self, source.text != history.record.plan { continue }
+            return APIServerWaiter(
+                run: history.record.id,
+                steps: history.stateMachine.unfinishedSteps,
+                time: MonotonicWallClock()
+            ) {
+                Console.printNote("evenkeel: \($0)")
+            }
+        }
+        return nil
+    }
+
+    private static func lastRun(in file: String) async throws -> RunHistory? {
+        let journal = try SQLiteJournal.openForReading(path: file)
+        defer { tryOrLog { try journal.close() } }
+        guard let record = try await journal.runs().first else { return nil }
+        return try await RunHistory.read(record, from: journal, isLast: true)
+    }
+}
+
+extension RunStateMachine {
+    /// The step that each node in maintenance has reached.
+    fileprivate var unfinishedSteps: [String: String] {
+        nodes.reduce(into: [:]) { steps, node in
+            guard node.value.phase == .inMaintenance else { return }
+            steps[node.key] = spec.steps[node.key]?.dropFirst(node.value.stepsDone).first
+        }
+    }
+}

@@ -1,0 +1,41 @@
+import Execution
+
+/// Selects which run a command acts on, and whether it executes or aborts that run.
+enum RunLaunchMode: Sendable {
+    /// Execute this plan, as a new run or by resuming its earlier run.
+    case execute(LoadedPlan)
+    /// Resume the last run.
+    case resume
+    /// Take over a run that was started on another computer, using the copy of the run's state that is stored in the
+    /// cluster.
+    case takeOver(RunTakeoverApproval)
+    /// Abort the last run.
+    case abort
+    /// Abort a run using the copy of its state that is stored in the cluster, instead of a local journal.
+    case abortFromCluster(RunTakeoverApproval)
+
+    /// The user's approval of the playbook of a run that is loaded from the cluster. Nil if the run is not loaded from
+    /// the cluster.
+    var approval: RunTakeoverApproval? {
+        switch self {
+        case .takeOver(let approval), .abortFromCluster(let approval): approval
+        case .execute, .resume, .abort: nil
+        }
+    }
+
+    var takesOver: Bool { approval != nil }
+    var abortsRuns: Bool {
+        switch self {
+        case .abort, .abortFromCluster: true
+        case .execute, .resume, .takeOver: false
+        }
+    }
+
+    /// True if the action needs a run that is already recorded on this computer.
+    var needsRecord: Bool {
+        switch self {
+        case .execute, .takeOver, .abortFromCluster: false
+        case .resume, .abort: true
+        }
+    }
+}

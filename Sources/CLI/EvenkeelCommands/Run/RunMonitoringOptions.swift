@@ -1,0 +1,22 @@
+import ArgumentParser
+
+/// Command-line options for following a run: the metrics endpoint, the dashboard, and running in the background.
+struct RunMonitoringOptions: ParsableArguments {
+    @Option(
+        name: .customLong("metrics-listen"),
+        help: """
+            Serve OpenMetrics for the run and the last 30 days at /metrics, on a local PORT or on HOST:PORT. There is \
+            no authentication.
+            """
+    )
+    var metrics: String?
+
+    @Flag(
+        help:
+            "Continue in the background once the run has started, so that you can close the terminal. Follow it with `evenkeel status`."
+    )
+    var detach = false
+
+    @Flag(help: "Show the run live in the browser; the link is printed.")
+    var board = false
+}

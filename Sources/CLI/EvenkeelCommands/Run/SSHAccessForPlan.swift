@@ -1,0 +1,110 @@
+import ClusterModel
+import Config
+import Execution
+import NIOPosix
+import NodeAccess
+import Planning
+import SSH
+import Support
+
+/// The nodes of a plan, with the playbook steps for each node and the SSH options to reach them.
+struct SSHAccessForPlan: Sendable {
+    let jobs: NodePlaybookTasks
+    let requires: PlaybookRequirements
+    /// The SSH options. If the playbook runs nothing on any machine, no keys or known hosts are needed.
+    var options: SSHNodeShell.Options
+
+    /// The maximum number of concurrent logins.
+    private static let maxConcurrentLogins = 32
+
+    /// - Parameters:
+    ///   - offNode: a node whose machine is powered off. No playbook steps run on this node.
+    ///   - skipsMissing: if true, nodes that are no longer in the cluster are left out. Otherwise such a node is an
+    ///     error.
+    ///   - sudoPassword: nil if sudo needs no password.
+    init(
+        _ plan: Plan,
+        _ work: PlaybookWithInputs,
+        in cluster: Cluster,
+        _ access: SSHAccessResolver,
+        become: SSHSettings.PrivilegeEscalation,
+        sudoPassword: String?,
+        run: String = "",
+        offNode: String? = nil,
+        skipsMissing: Bool = false
+    ) async throws {
+        var access = access
+        requires = work.playbook.requires
+        jobs = try NodePlaybookTasks(plan, work, in: cluster, run: run, offNode: offNode, skipsMissing: skipsMissing) {
+            node in
+            access.target(of: node)
+        }
+        guard !jobs.jobsWithWork.isEmpty else {
+            options = SSHNodeShell.Options(credentials: [], hostKeys: .strict(KnownHosts(text: "", source: "")))
+            return
+        }
+        options = try await access.options()
+        options.usesSudo = become == .sudo
+        options.sudoPassword = sudoPassword
+        options.secrets = work.secrets
+        if let folder = plan.playbook?.uploadFolder { options.uploadFolder = folder }
+    }
+
+    func shell() -> SSHNodeShell {
+        SSHNodeShell(options, time: MonotonicWallClock(), on: MultiThreadedEventLoopGroup.singleton)
+    }
+
+    /// Logs in to every machine and tries sudo where needed, so that a wrong key or password is detected before the
+    /// first cordon.
+    ///
+    /// - Returns: the reason for each node whose machine cannot be used.
+    /// - Throws: ``UserError`` if no machine can be used.
+    func checkAllLogins(through shell: SSHNodeShell) async throws -> [String: String] {
+        let failures = try await loginFailures(through: shell)
+        if failures.count == jobs.jobsWithWork.count, let first = failures.min(by: { $0.key < $1.key }) {
+            throw UserError("\(first.key): \(first.value)")
+        }
+        return failures
+    }
+
+    /// Returns the reason for each node on which the login or sudo fails.
+    func loginFailures(through shell: SSHNodeShell) async throws -> [String: String] {
+        // A busy machine may refuse a login for a moment, so each failed login is retried once.
+        let first = try await Self.tryLogins(jobs.jobsWithWork, through: shell)
+        return try await Self.tryLogins(jobs.jobsWithWork.filter { first[$0.target.node] != nil }, through: shell)
+    }
+
+    private static func tryLogins(
+        _ jobs: [NodePlaybookTask],
+        through shell: SSHNodeShell
+    ) async throws -> [String: String] {
+        try await withThrowingTaskGroup(of: (String, String?).self) { group in
+            var waiting = jobs[...]
+            func add() {
+                guard let job = waiting.popFirst() else { return }
+                group.addTask { (job.target.node, try await loginFailure(of: job, through: shell)) }
+            }
+            for _ in 0..<maxConcurrentLogins { add() }
+            var failures: [String: String] = [:]
+            while let (node, failure) = try await group.next() {
+                failures[node] = failure
+                add()
+            }
+            return failures
+        }
+    }
+
+    /// - Returns: nil if the login and sudo work.
+    private static func loginFailure(of job: NodePlaybookTask, through shell: SSHNodeShell) async throws -> String? {
+        do {
+            try await shell.checkConnection(job.target)
+            let steps = job.preflight + job.preparations + job.steps
+            guard job.needed != nil || steps.contains(where: { $0.become || $0.reboot }) else { return nil }
+            return try await shell.checkRootAccess(job.target)
+        } catch is CancellationError {
+            throw CancellationError()
+        } catch {
+            return "\(error)"
+        }
+    }
+}

@@ -1,0 +1,98 @@
+import ArgumentParser
+import Config
+import Support
+
+/// Selects which policy flags a `TableDrivenPolicyFlags` contains. Different commands accept different flags.
+protocol PolicyFlagSet: Sendable {
+    static var commands: PolicyOption.SupportedCommand { get }
+}
+
+enum PlanCommandFlagSet: PolicyFlagSet { static let commands = PolicyOption.SupportedCommand.plan }
+enum DrainCommandFlagSet: PolicyFlagSet { static let commands = PolicyOption.SupportedCommand.drain }
+enum RunCommandFlagSet: PolicyFlagSet { static let commands = PolicyOption.SupportedCommand.run }
+
+/// The flags that `PolicyOption.table` defines for a command, and the values that the user typed.
+///
+/// ArgumentParser normally finds options by reflection (`Mirror`), and sets their values through `Decodable`. This type
+/// implements the mirror and the decoding from the table, so it needs no property for each option.
+struct PolicyFlagParser<Scope: PolicyFlagSet>: ParsableArguments, CustomReflectable {
+    private struct Key: CodingKey {
+        var stringValue: String
+        var intValue: Int? { nil }
+
+        init(stringValue: String) { self.stringValue = stringValue }
+        init?(intValue: Int) { nil }
+    }
+
+    private typealias Row = (option: PolicyOption, flag: PolicyOption.Flag)
+
+    private static var rows: [Row] {
+        PolicyOption.table.compactMap { option in
+            option.flag.flatMap { $0.commands.contains(Scope.commands) ? (option, $0) : nil }
+        }
+    }
+
+    private var providedFlags: [(row: Row, typed: [String])] = []
+
+    init() {}
+
+    init(from decoder: any Decoder) throws {
+        let values = try decoder.container(keyedBy: Key.self)
+        for row in Self.rows {
+            let key = Key(stringValue: row.option.key)
+            let typed =
+                switch row.option.form {
+                case .toggle: try values.decode(Flag<Bool?>.self, forKey: key).wrappedValue.map { ["\($0)"] } ?? []
+                case .value: try values.decode(Option<String?>.self, forKey: key).wrappedValue.map { [$0] } ?? []
+                case .values: try values.decode(Option<[String]>.self, forKey: key).wrappedValue
+                }
+            if !typed.isEmpty { providedFlags.append((row, typed)) }
+        }
+    }
+
+    var customMirror: Mirror {
+        Mirror(self, children: Self.rows.map { (label: $0.option.key, value: Self.declaration(of: $0)) })
+    }
+
+    private static func declaration(of row: Row) -> Any {
+        let name = NameSpecification.customLong(row.flag.name)
+        var help = ArgumentHelp(row.flag.help, valueName: row.flag.valueName)
+        // Validate during parsing, so that ArgumentParser reports a bad value like that of any other option.
+        let checked: @Sendable (String) throws -> String = { text in
+            var policy = PolicySettings()
+            try row.option.applyFlag([text], &policy)
+            return text
+        }
+        switch row.option.form {
+        case .toggle: return Flag<Bool?>(name: name, inversion: .prefixedNo, help: help)
+        case .values: return Option<[String]>(wrappedValue: [], name: name, help: help, transform: checked)
+        case .value(let choices):
+            if !choices.isEmpty { help.abstract += " (values: \(choices.joined(separator: ", ")))" }
+            let completion: CompletionKind? = choices.isEmpty ? nil : .list(choices)
+            return Option<String?>(name: name, help: help, completion: completion, transform: checked)
+        }
+    }
+
+    /// Returns the policy settings, overridden by the flags.
+    func policy(over settings: PolicySettings) throws -> PolicySettings {
+        try providedFlags.reduce(into: settings) { try $1.row.option.applyFlag($1.typed, &$0) }
+    }
+
+    /// The flags as the user typed them, to pass on to another command.
+    var arguments: [String] {
+        providedFlags.flatMap { row, typed in
+            if row.option.form == .toggle { return [(typed == ["true"] ? "--" : "--no-") + row.flag.name] }
+            return typed.flatMap { ["--\(row.flag.name)", $0] }
+        }
+    }
+
+    /// The flags that the user has passed, and that only some orchestrators support.
+    var systemOptions: [OrchestratorSpecificOption] {
+        let policy = tryOrLog { try self.policy(over: PolicySettings()) } ?? PolicySettings()
+        return providedFlags.compactMap { row, _ in
+            row.option.supportedOrchestrators(policy).map {
+                OrchestratorSpecificOption(name: "--\(row.flag.name)", systems: $0)
+            }
+        }
+    }
+}

@@ -1,0 +1,121 @@
+import Config
+import Execution
+import NodeAccess
+import Rollout
+import SSH
+import Support
+import Synchronization
+
+/// Prints the progress of uploads: one line for every 10 % of each file on each node.
+final class UploadProgressPrinter: Sendable {
+    private let printedTenths = Mutex([String: UInt64]())
+    private let write: @Sendable (String) -> Void
+
+    init(write: @escaping @Sendable (String) -> Void) { self.write = write }
+
+    func update(_ node: String, _ file: String, _ progress: SSHTransferProgress) {
+        guard progress.total > 0 else { return }
+        let tenth = progress.done * 10 / progress.total
+        let isNewTenth = printedTenths.withLock { printed in
+            let key = "\(node)\n\(file)"
+            defer { printed[key] = max(tenth, printed[key] ?? 0) }
+            return printed[key].map { tenth > $0 } ?? true
+        }
+        guard isNewTenth else { return }
+        let name = file.split(separator: "/").last.map(String.init) ?? file
+        write("\(node): \(name): \(ByteCount.text(progress.done)) of \(ByteCount.text(progress.total))")
+    }
+}
+
+extension SSHAccessForPlan {
+    /// Uploads the files to the nodes, `parallel` nodes at a time. Returns the results sorted by node name.
+    ///
+    /// - Parameter withPreparations: if true, also uploads the files of the playbook's preparation steps, which run
+    ///   before the cordon. A run does not need this option: it uploads such a file when the step needs the file.
+    func stage(
+        through shell: SSHNodeShell,
+        parallel: Int,
+        but done: Set<String> = [],
+        withPreparations: Bool = false,
+        progress: UploadProgressPrinter?
+    ) async -> [NodeUploadResult] {
+        let wanted = jobs.byNode.filter { !done.contains($0.key) }.sorted { $0.key < $1.key }.map(\.value)
+        return await withTaskGroup(of: NodeUploadResult.self) { group in
+            var waiting = wanted[...]
+            func add() {
+                guard let job = waiting.popFirst() else { return }
+                let steps = (withPreparations ? job.preparations : []) + job.steps
+                group.addTask { await Self.stage(steps, of: job, through: shell, progress: progress) }
+            }
+            for _ in 0..<parallel { add() }
+            var lines: [NodeUploadResult] = []
+            for await line in group {
+                lines.append(line)
+                add()
+            }
+            return lines.sorted { $0.node < $1.node }
+        }
+    }
+
+    private static func stage(
+        _ steps: [PlaybookStep],
+        of job: NodePlaybookTask,
+        through shell: SSHNodeShell,
+        progress: UploadProgressPrinter?
+    ) async -> NodeUploadResult {
+        let node = job.target.node
+        var line = NodeUploadResult(node: node)
+        if steps.allSatisfy(\.uploads.isEmpty) { return line }
+        do {
+            let outcome = try await shell.stage(steps, on: job.target, variables: job.variables) { file, report in
+                progress?.update(node, file, report)
+            }
+            line.files = outcome.files
+            line.error = outcome.failure
+        } catch { line.error = "\(error)" }
+        return line
+    }
+
+    /// Uploads the playbook's files to all nodes before the first node is cordoned.
+    ///
+    /// - Parameter done: the nodes to skip, because their maintenance has started or is complete. If such a node still
+    ///   needs a file, the playbook step uploads it.
+    /// - Returns: the files, each with its digest.
+    func stageEverything(
+        through shell: SSHNodeShell,
+        but done: Set<String>,
+        isQuiet: Bool
+    ) async throws -> [String: String] {
+        guard jobs.hasUploads else { return [:] }
+        if !isQuiet { Console.printNote("evenkeel: uploading the playbook's files to the nodes") }
+        let progress = isQuiet ? nil : UploadProgressPrinter { Console.printNote($0) }
+        var digests: [String: String] = [:]
+        for line in await stage(through: shell, parallel: 16, but: done, progress: progress) {
+            if let error = line.error { throw UserError("\(line.node): \(error)") }
+            for file in line.files { digests[file.file] = file.sha256 }
+        }
+        return digests
+    }
+}
+
+extension RunEvent {
+    /// The node whose maintenance has started, according to this event. Nil for other events.
+    var maintainedNode: String? {
+        switch self {
+        case .stepFinished(let node, _, _), .rebooting(let node, _, _), .verified(let node), .retired(let node),
+            .uncordoned(let node):
+            node
+        default: nil
+        }
+    }
+
+    /// The node that has completed the playbook's preparation steps or needs no maintenance, according to this event.
+    /// Nil for other events.
+    var preparedNode: String? {
+        switch self {
+        case .prepared(let node, _): node
+        case .skipped(let node, _, let code) where code?.leavesNothingToDo == true: node
+        default: nil
+        }
+    }
+}

@@ -1,0 +1,237 @@
+package import ClusterModel
+
+/// The current health of one workload, PDB or node.
+package struct ObjectHealth: Hashable, Sendable {
+    package enum MonitoredObject: Hashable, Sendable {
+        case workload(WorkloadID)
+        case budget(BudgetID)
+        case node(String)
+    }
+
+    package var subject: MonitoredObject
+    package var healthy: Int
+    package var wanted: Int
+    /// The workloads whose pods a PDB selects, sorted.
+    package var workloads: [WorkloadID] = []
+    package var zone: String?
+    /// True for a node that is cordoned.
+    package var isCordoned = false
+}
+
+/// Counts the healthy pods of each workload and PDB, and tracks which nodes are Ready.
+///
+/// The counts are updated incrementally, so the cost of a change does not depend on the size of the cluster.
+package struct ClusterHealthTracker: Sendable {
+    private struct PodEntry: Sendable {
+        var uid: String
+        var workload: WorkloadID?
+        var isHealthy: Bool
+        var isFinished: Bool
+        var labels: Labels
+    }
+
+    private struct SelectedPods: Sendable {
+        var healthy = 0
+        /// For one PDB: the number of selected pods of each workload, without finished pods. The nil key is for pods
+        /// without a workload. A workload that lost its last pod keeps its entry with 0. So the PDB is reported as
+        /// violated, not as deleted.
+        var pods: [WorkloadID?: Int] = [:]
+    }
+
+    private var podEntries: [PodID: PodEntry] = [:]
+    private var replicas: [WorkloadID: Int?] = [:]
+    private var healthy: [WorkloadID: Int] = [:]
+    /// The number of unfinished pods of each workload.
+    private var unfinished: [WorkloadID: Int] = [:]
+    private var budgets: [String: [BudgetID: DisruptionBudget]] = [:]
+    private var selections: [BudgetID: SelectedPods] = [:]
+    private var inNamespace: [String: Set<PodID>] = [:]
+    private var nodes: [String: (ready: Bool, zone: String?, isCordoned: Bool)] = [:]
+    private var touched: Set<ObjectHealth.MonitoredObject> = []
+
+    /// - Parameter guarded: the workloads that each PDB selected when the PDB was last seen. A workload that has no
+    ///   pods now cannot be matched by pod labels, so this list links it to its PDB.
+    package init(_ cluster: Cluster, guarded: [BudgetID: [WorkloadID]] = [:]) {
+        for node in cluster.nodes { apply(.node(node)) }
+        for workload in cluster.workloads.values { apply(.workload(workload)) }
+        for pod in cluster.pods { apply(.pod(pod)) }
+        for budget in cluster.budgets { apply(.budget(budget)) }
+        for (budget, workloads) in guarded {
+            for workload in workloads where unfinished[workload, default: 0] == 0 {
+                selections[budget]?.pods[workload] = 0
+            }
+        }
+    }
+
+    package mutating func apply(_ change: ClusterChange) {
+        switch change {
+        case .node(let node):
+            nodes[node.name] = (node.ready, node.zone, node.unschedulable)
+            touched.insert(.node(node.name))
+        case .nodeGone(let name):
+            nodes[name] = nil
+            touched.insert(.node(name))
+        case .pod(let pod): put(pod)
+        case .podGone(let id, let uid): if podEntries[id]?.uid == uid { remove(id) }
+        case .workload(let workload): setReplicas(workload.replicas, of: workload.id)
+        case .workloadGone(let id):
+            replicas[id] = nil
+            touch(id)
+        case .budget(let budget): put(budget)
+        case .budgetGone(let id):
+            budgets[id.namespace]?[id] = nil
+            selections[id] = nil
+            touched.insert(.budget(id))
+        case .volume, .volumeGone, .volumeLimits, .devices, .namespace, .namespaceGone, .leaders,
+            .effectiveServerVersion,
+            .quotas:
+            break
+        }
+    }
+
+    /// The readings of all workloads, PDBs and nodes, in no particular order.
+    package var readings: [ObjectHealth] {
+        let subjects =
+            replicas.keys.map { ObjectHealth.MonitoredObject.workload($0) } + selections.keys.map { .budget($0) }
+            + nodes.keys.map { .node($0) }
+        return subjects.compactMap(reading)
+    }
+
+    /// Returns the health readings that may have changed since the last call. For a deleted object, both the healthy
+    /// and the desired count are 0.
+    package mutating func changes() -> [ObjectHealth] {
+        defer { touched = [] }
+        return touched.map { reading($0) ?? ObjectHealth(subject: $0, healthy: 0, wanted: 0) }
+    }
+}
+
+// MARK: - Reading
+
+extension ClusterHealthTracker {
+    /// Returns the current reading. Nil for a missing object, and for a workload without a replica count.
+    private func reading(_ subject: ObjectHealth.MonitoredObject) -> ObjectHealth? {
+        switch subject {
+        case .workload(let id):
+            guard let wanted = replicas[id].flatMap(\.self) else { return nil }
+            return ObjectHealth(subject: subject, healthy: healthy[id, default: 0], wanted: wanted)
+        case .node(let name):
+            return nodes[name].map {
+                ObjectHealth(
+                    subject: subject,
+                    healthy: $0.ready ? 1 : 0,
+                    wanted: 1,
+                    zone: $0.zone,
+                    isCordoned: $0.isCordoned
+                )
+            }
+        case .budget(let id):
+            guard let budget = budgets[id.namespace]?[id], let selection = selections[id] else { return nil }
+            let expected = expected(selection)
+            return ObjectHealth(
+                subject: subject,
+                healthy: selection.healthy,
+                // A PDB that expects no pods requires none, regardless of `minAvailable`.
+                wanted: expected > 0 ? budget.rule.desiredHealthy(of: expected) : 0,
+                workloads: selection.pods.filter { exists($0.key, pods: $0.value) }.keys.compactMap(\.self).sorted()
+            )
+        }
+    }
+
+    private func exists(_ workload: WorkloadID?, pods: Int) -> Bool {
+        pods > 0 || workload.map { replicas[$0] != nil } ?? false
+    }
+
+    /// Computes a PDB's `expectedPods` like the disruption controller. Adds up the desired replicas of the selected
+    /// workloads. For a workload without a replica count, adds the number of its selected pods instead.
+    private func expected(_ selection: SelectedPods) -> Int {
+        selection.pods.reduce(0) { sum, entry in
+            let replicas = entry.key.flatMap { self.replicas[$0].flatMap(\.self) }
+            return sum + (replicas ?? entry.value)
+        }
+    }
+}
+
+// MARK: - Counting
+
+extension ClusterHealthTracker {
+    private mutating func put(_ pod: Pod) {
+        if podEntries[pod.id] != nil { remove(pod.id) }
+        let member = PodEntry(
+            uid: pod.uid,
+            workload: pod.workload,
+            isHealthy: pod.isHealthy,
+            isFinished: pod.isFinished,
+            labels: pod.labels
+        )
+        podEntries[pod.id] = member
+        inNamespace[pod.id.namespace, default: []].insert(pod.id)
+        count(member, pod.id, by: 1)
+    }
+
+    private mutating func remove(_ id: PodID) {
+        guard let member = podEntries.removeValue(forKey: id) else { return }
+        inNamespace[id.namespace]?.remove(id)
+        count(member, id, by: -1)
+    }
+
+    private mutating func count(_ member: PodEntry, _ id: PodID, by sign: Int) {
+        if member.isHealthy, let workload = member.workload {
+            healthy[workload, default: 0] += sign
+            touched.insert(.workload(workload))
+        }
+        guard !member.isFinished else { return }
+        if let workload = member.workload { unfinished[workload, default: 0] += sign }
+        for budget in budgets[id.namespace, default: [:]].values {
+            if budget.selects(member.labels, in: id.namespace) {
+                add(member, to: budget.id, by: sign)
+            } else if selections[budget.id]?.pods[member.workload] == 0 {
+                // The workload has a pod again, but the PDB does not select the new pod's labels. So stop counting the
+                // workload for this PDB.
+                selections[budget.id]?.pods[member.workload] = nil
+                touched.insert(.budget(budget.id))
+            }
+        }
+    }
+
+    private mutating func add(_ member: PodEntry, to budget: BudgetID, by sign: Int) {
+        selections[budget, default: SelectedPods()].healthy += member.isHealthy ? sign : 0
+        let pods = selections[budget, default: SelectedPods()].pods[member.workload, default: 0] + sign
+        let wasLast = member.workload.map { unfinished[$0] == 0 } ?? false
+        selections[budget, default: SelectedPods()].pods[member.workload] = pods == 0 && !wasLast ? nil : pods
+        touched.insert(.budget(budget))
+    }
+
+    private mutating func put(_ budget: DisruptionBudget) {
+        let known = budgets[budget.id.namespace]?[budget.id]
+        budgets[budget.id.namespace, default: [:]][budget.id] = budget
+        touched.insert(.budget(budget.id))
+        // Do not count the PDB's pods again if its selector is unchanged. A PDB's status changes often, its selector
+        // rarely.
+        if let known, known.selector == budget.selector { return }
+        selections[budget.id] = SelectedPods()
+        for id in inNamespace[budget.id.namespace, default: []] {
+            guard let member = podEntries[id], !member.isFinished else { continue }
+            if budget.selects(member.labels, in: id.namespace) { add(member, to: budget.id, by: 1) }
+        }
+    }
+
+    private mutating func setReplicas(_ count: Int?, of id: WorkloadID) {
+        if let known = replicas[id], known == count { return }
+        replicas[id] = .some(count)
+        touch(id)
+    }
+
+    private mutating func touch(_ id: WorkloadID) {
+        touched.insert(.workload(id))
+        for budget in budgets[id.namespace, default: [:]].keys where selections[budget]?.pods[id] != nil {
+            touched.insert(.budget(budget))
+        }
+    }
+}
+
+extension DisruptionBudget {
+    fileprivate func selects(_ labels: Labels, in namespace: String) -> Bool {
+        guard let selector, namespace == id.namespace else { return false }
+        return selector.matches(labels)
+    }
+}

@@ -1,0 +1,21 @@
+extension HealthTimeline {
+    /// Returns the part of `window` in which the object may have existed. The part starts at the last time when the
+    /// object was seen not to exist yet. It ends when the object was seen to be permanently gone. A workload that is
+    /// scaled to zero counts as not existing.
+    ///
+    /// - Parameter observed: the periods in which the cluster was observed, the earliest first.
+    package func presence(in window: TimeRange, observed: [TimeRange]) -> TimeRange {
+        let seen = spans(in: window).filter(\.step.observed)
+        let wanted = seen.filter { $0.step.wanted > 0 }.map(\.interval)
+        let unknown = TimeRange(from: window.start, to: min(steps.first?.at ?? window.end, window.end))
+        let missing =
+            observed.compactMap { $0.intersection(unknown) } + seen.filter { $0.step.wanted <= 0 }.map(\.interval)
+        guard let first = wanted.first, let last = wanted.last else {
+            return missing.isEmpty ? window : TimeRange(from: window.end, to: window.end)
+        }
+        return TimeRange(
+            from: missing.last { $0.end <= first.start }?.end ?? window.start,
+            to: missing.first { $0.start >= last.end }?.start ?? window.end
+        )
+    }
+}

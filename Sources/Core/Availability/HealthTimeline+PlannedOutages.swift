@@ -1,0 +1,44 @@
+package import ClusterModel
+
+extension HealthTimeline {
+    /// Returns the planned part of each outage that began before `end`. An outage has a planned part if it began during
+    /// a maintenance. That part lasts at most until the end of the maintenance.
+    ///
+    /// The whole timeline is used, so the result does not depend on the period of a report.
+    package func plannedOutages(until end: Instant, by maintenance: [TimeRange]) -> [TimeRange] {
+        guard !maintenance.isEmpty, let first = steps.first?.at else { return [] }
+        let outages = outages(in: TimeRange(from: first, to: end))
+        return outages.map { TimeRange(from: $0.start, to: $0.end) }.planned(by: maintenance)
+    }
+
+    /// Returns the outages in `window`, without the downtime that is attributed to planned maintenance.
+    package func unplannedOutages(in window: TimeRange, maintenance: [TimeRange]) -> [Outage] {
+        let planned = plannedOutages(until: window.end, by: maintenance)
+        return outages(in: window).compactMap { outage in
+            guard let part = planned.first(where: { $0.start <= outage.start && outage.start < $0.end }) else {
+                return outage
+            }
+            if outage.end <= part.end { return nil }
+            var rest = outage
+            rest.start = part.end
+            rest.down = down(in: TimeRange(from: part.end, to: outage.end)).duration
+            return rest
+        }
+    }
+}
+
+extension Outage {
+    /// True if the whole outage lies within one of `parts`, the intervals of planned downtime.
+    package func isPlanned(in parts: [TimeRange]) -> Bool { parts.contains { $0.start <= start && end <= $0.end } }
+}
+
+extension [TimeRange] {
+    /// For each interval that began during maintenance, returns its part up to the end of that maintenance.
+    func planned(by maintenance: [TimeRange]) -> [TimeRange] {
+        let maintenance = maintenance.union
+        return compactMap { time in
+            let cause = maintenance.first { $0.start <= time.start && time.start < $0.end }
+            return cause.map { TimeRange(from: time.start, to: Swift.min(time.end, $0.end)) }
+        }
+    }
+}

@@ -1,0 +1,26 @@
+import ClusterModel
+
+/// Computes MTTR and MTBF from outages. Each result is nil if there are no values.
+package enum ReliabilityMetrics {
+    /// MTTR: the mean observed length of the outages that ended.
+    package static func toRepair(_ outages: some Sequence<Outage>) -> Duration? {
+        mean(outages.compactMap(\.repairTime))
+    }
+
+    /// MTBF: the mean time from the start of an outage to the start of the next one of the same object.
+    ///
+    /// `outages` has the outages of each object in chronological order. An object with fewer than two outages is left
+    /// out of the mean.
+    package static func betweenFailures(_ outages: [[Outage]]) -> Duration? {
+        mean(
+            outages.flatMap { ofOne in
+                zip(ofOne, ofOne.dropFirst()).map { earlier, later in later.start.since(earlier.start) }
+            }
+        )
+    }
+
+    /// Returns the mean. Nil for an empty list.
+    package static func mean(_ durations: [Duration]) -> Duration? {
+        durations.isEmpty ? nil : durations.reduce(.zero, +) / durations.count
+    }
+}

@@ -1,0 +1,14 @@
+/// An inline disk that only one pod on a node may use, unless all pods only read it (scheduler plugin
+/// VolumeRestrictions).
+package struct ExclusiveInlineVolume: Hashable, Sendable {
+    /// The disk's type and identifier, such as `iscsi iqn.2026-01.example:san`.
+    package var name: String
+    package var isReadOnly: Bool
+
+    package init(name: String, isReadOnly: Bool) { (self.name, self.isReadOnly) = (name, isReadOnly) }
+
+    /// Whether two pods with these disks cannot share a node.
+    package func conflicts(with other: ExclusiveInlineVolume) -> Bool {
+        name == other.name && !(isReadOnly && other.isReadOnly)
+    }
+}

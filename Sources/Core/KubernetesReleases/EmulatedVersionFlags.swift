@@ -1,0 +1,33 @@
+package import ClusterModel
+
+/// The `--emulated-version` flags of a control plane. Includes flags that name the current minor version, which have no
+/// effect until the next upgrade.
+package struct EmulatedVersionFlags: Sendable {
+    /// The oldest version that a flag names.
+    package let version: Version
+    /// The nodes and configuration objects that have the flag, sorted.
+    package let locations: [String]
+
+    /// Advice for the user on removing the `--emulated-version` flags. Not used during a trial upgrade (a control-plane
+    /// upgrade that can still be rolled back), which needs the flags.
+    package static let removalFix =
+        "remove --emulated-version from kube-apiserver, kube-controller-manager and kube-scheduler, on one node at a time; "
+        + "with kubeadm it stands in /etc/kubernetes/manifests and in the ConfigMap kube-system/kubeadm-config"
+
+    /// - Returns: nil if the cluster shows no such flag.
+    package init?(in cluster: Cluster) {
+        let flags = cluster.upgradeCheckData.arguments.filter { $0.name == ComponentArgument.emulatedVersion }
+        // The value is `1.33` or `kube=1.33`.
+        let named = flags.compactMap { $0.value.split(separator: "=").last.flatMap { Version($0) } }
+        guard let version = (named + [cluster.emulatedVersion].compactMap(\.self)).min() else { return nil }
+        self.version = version
+        locations = Set(flags.compactMap { $0.node ?? $0.source }).sorted()
+    }
+
+    /// Describes the flags and where they are set, for example `the control plane has --emulated-version=1.33 (cp-1,
+    /// cp-2)`.
+    package var summary: String {
+        "the control plane has --emulated-version=\(version.major).\(version.minor)"
+            + (locations.isEmpty ? "" : " (\(locations.joined(separator: ", ")))")
+    }
+}

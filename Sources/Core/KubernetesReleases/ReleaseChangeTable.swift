@@ -1,0 +1,162 @@
+package import ClusterModel
+import Foundation
+
+/// The changes of all Kubernetes releases, indexed by the argument or object that they affect.
+package struct ReleaseChangeTable: Sendable {
+    package let facts: [ReleaseChange]
+    /// The release changes that affect an argument. The key is the argument's name, or the last part of a path in a
+    /// configuration file.
+    private let arguments: [String: [ReleaseChange]]
+    private let gates: [String: [ReleaseChange]]
+    private let apis: [APIVersion: ReleaseChange]
+    /// Changes that affect file paths in any argument.
+    private let paths: [ReleaseChange]
+    /// The release changes that remove a volume type, by volume type. Each list starts with the oldest minor version.
+    private let volumes: [String: [ReleaseChange]]
+    /// The changes about obsolete arguments that kubeadm once wrote on the nodes. kubeadm removes each such argument
+    /// only during the upgrade to one specific release.
+    let kubeadmCleanups: [ReleaseChange]
+    /// Changes that affect a node itself.
+    package let nodeChanges: [ReleaseChange]
+    /// Changes that affect pods or other objects, and notes for every upgrade.
+    package let objectChanges: [ReleaseChange]
+    /// The newest Kubernetes minor version that the table covers completely, from the Kubernetes source code. It is the
+    /// newest version with entries about feature gates, because every release removes some. Entries for later versions
+    /// are only announced changes.
+    package let lastKnownMinor: Int
+
+    package static let kubernetes = ReleaseChangeTable(
+        read([ReleaseChange].self, from: PackageResources.kubernetes_json)
+    )
+
+    /// Decodes a built-in table. A failure is a bug: the tests read every entry.
+    static func read<Rows: Decodable>(_ type: Rows.Type, from json: [UInt8]) -> Rows {
+        do {
+            return try JSONDecoder().decode(type, from: Data(json))
+        } catch {
+            fatalError("a table of the program cannot be read: \(error)")
+        }
+    }
+
+    init(_ facts: [ReleaseChange]) {
+        self.facts = facts
+        arguments = Dictionary(grouping: facts.filter { $0.argument != nil }) { $0.argument ?? "" }
+        gates = Dictionary(grouping: facts.filter { $0.kind == .gate && $0.when == nil }, by: \.name)
+        apis = Dictionary(facts.compactMap { fact in fact.removedAPI.map { ($0, fact) } }) { first, _ in first }
+        paths = facts.filter { $0.when?.under != nil }
+        volumes = Dictionary(grouping: facts.filter { $0.kind == .volume }, by: \.name)
+        kubeadmCleanups = facts.filter { $0.cleaner != nil && $0.component == "kubeadm" }
+        nodeChanges = facts.filter { $0.when?.affectsNodes ?? false }
+        objectChanges = facts.filter { $0.when?.affectsObjects ?? false }
+        lastKnownMinor = facts.filter { $0.kind == .gate }.map(\.minor).max() ?? 0
+    }
+
+    /// Returns a note that this Kubernetes minor version cannot be checked, because it is newer than the table. Nil if
+    /// the table covers the version.
+    package func missedCheck(for minor: Int) -> SkippedUpgradeCheck? {
+        if minor <= lastKnownMinor { return nil }
+        let last = "1.\(lastKnownMinor)"
+        return SkippedUpgradeCheck(
+            "what later releases of Kubernetes remove",
+            because: "this Evenkeel knows releases up to \(last)",
+            fix: "use a newer Evenkeel, or read the release notes of Kubernetes yourself"
+        )
+    }
+
+    /// The change that removes an API version. Nil if every release serves it.
+    package func removal(of api: APIVersion) -> ReleaseChange? { apis[api] }
+
+    /// The etcd minor version that this Kubernetes minor version installs, from the table entry `etcd VERSION`. The
+    /// patch number of the result is always 0, because the etcd patch depends on the Kubernetes patch release.
+    func etcdMinor(broughtBy minor: Int) -> Version? {
+        let rows = facts.lazy.filter { $0.minor == minor && $0.kind == .etcd && $0.name.hasPrefix("etcd ") }
+        let version = rows.compactMap { Version($0.name.dropFirst("etcd ".count)) }.first
+        return version.map { Version(major: $0.major, minor: $0.minor, patch: 0) }
+    }
+
+    /// Whether some release stops mounting this volume type by itself.
+    package func removes(volume kind: String) -> Bool { volumes[kind] != nil }
+
+    package var volumeKinds: [String] { volumes.keys.sorted() }
+
+    /// The changes that remove a volume type, oldest first.
+    package func removals(ofVolume kind: String) -> [ReleaseChange] { volumes[kind] ?? [] }
+
+    /// The changes of all releases that affect this argument.
+    package func changes(affecting argument: ComponentArgument) -> [ReleaseChange] {
+        var found = paths.filter { $0.affects(argument) }
+        // A configuration path is matched by its end, such as `kms.apiVersion`.
+        let parts = argument.name.split(separator: ".")
+        let ends = argument.name.hasPrefix("--") ? [] : parts.indices.map { parts[$0...].joined(separator: ".") }
+        // The table lists a removed plugin under the `--enable-…` flag. The `--disable-…` flag rejects a removed plugin
+        // too, so look it up under the same name.
+        let enabling = argument.name.replacing("--disable-", with: "--enable-")
+        for name in Set(ends + [argument.name, enabling]) {
+            found += (arguments[name] ?? []).filter { $0.affects(argument) }
+        }
+        if argument.name == ComponentArgument.featureGates {
+            for (gate, value) in argument.settings {
+                found += (gates[gate] ?? []).filter { $0.set == nil || $0.set == value }
+            }
+        }
+        return found
+    }
+}
+
+extension ReleaseChange {
+    /// The argument name under which this change is indexed. Nil if it is not about an argument.
+    fileprivate var argument: String? {
+        if let argument = when?.argument { return argument }
+        guard name.hasPrefix("--"), when?.under == nil else { return kind == .configuration ? "apiVersion" : nil }
+        return String(name.prefix { $0 != "=" })
+    }
+
+    fileprivate var removedAPI: APIVersion? {
+        guard kind == .api, let end = name.lastIndex(of: "/") else { return nil }
+        return APIVersion(String(name[..<end]), String(name[name.index(after: end)...]))
+    }
+
+    /// Whether this change applies to the argument's component and value.
+    fileprivate func affects(_ argument: ComponentArgument) -> Bool {
+        if let components = when?.components ?? component.map({ [$0] }), !isKubeadmChange {
+            guard components.contains(argument.component) else { return false }
+        }
+        let values = argument.value.split(separator: ",").map(String.init)
+        if let mark = name.firstIndex(of: "="), when == nil {
+            return values.contains(String(name[name.index(after: mark)...]))
+        }
+        guard let when else { return kind != .configuration || argument.value == name }
+        if let wanted = when.values, Set(wanted).isDisjoint(with: values) { return false }
+        if let except = when.except, except.contains(argument.value) { return false }
+        if let without = when.without, values.contains(without) { return false }
+        if let folder = when.under {
+            guard argument.value.hasPrefix(folder) else { return false }
+            return !(when.exceptUnder ?? []).contains { argument.value.hasPrefix($0) }
+        }
+        if let before = when.before {
+            guard let version = Version(argument.value), let limit = ReleaseChange.version(before) else { return false }
+            return version < limit
+        }
+        return true
+    }
+
+    /// True if the change depends on the argument's value.
+    var readsValue: Bool {
+        guard let when else { return kind != .flag && kind != .etcd || name.contains("=") }
+        return when.values != nil || when.except != nil || when.without != nil || when.before != nil
+    }
+
+    /// True for a change of kubeadm that affects the arguments of other components.
+    private var isKubeadmChange: Bool { component == "kubeadm" && when?.components == nil }
+
+    /// Parses a version, and also accepts a bare major such as `2`.
+    static func version(_ text: String) -> Version? { Version(text.contains(".") ? text : "\(text).0") }
+}
+
+extension ReleaseChange.Condition {
+    fileprivate var affectsNodes: Bool {
+        argument == nil && (runtime ?? kernel ?? member) != nil || cgroups != nil || servers != nil || from != nil
+    }
+
+    fileprivate var affectsObjects: Bool { objects != nil || pods != nil || addOn != nil || always == true }
+}

@@ -1,0 +1,148 @@
+import ClusterModel
+
+/// Checks API objects and API clients against the changes of Kubernetes releases.
+extension ReleaseCompatibilityCheck {
+    /// - Parameters:
+    ///   - old: The minor of the API server before the upgrade. Nil if unknown.
+    ///   - kubelets: The oldest kubelet minor of the selected nodes. Nil if unknown.
+    ///   - new: The target minor.
+    package func objectIssues(from old: Int?, kubelets: Int?, to new: Int) -> [UpgradeIssue] {
+        writtenAPIs(old, new) + requestedAPIs(old, new) + volumeIssues(kubelets, new) + usageIssues(old, new)
+    }
+
+    /// Finds objects that a client has written with an API version that the upgrade removes. Such clients will fail
+    /// after the upgrade. The stored objects stay readable, unless no remaining API version can read them.
+    private func writtenAPIs(_ old: Int?, _ new: Int) -> [UpgradeIssue] {
+        cluster.upgradeCheckData.writtenAPIs.sorted { "\($0.key)" < "\($1.key)" }.flatMap {
+            api,
+            objects -> [UpgradeIssue] in
+            guard let fact = table.removal(of: api), fact.isCrossed(from: old, to: new) else { return [] }
+            let fix =
+                fact.stored == true
+                ? nil
+                : fact.successor.map { "change the manifests and clients that use it to \($0) before the upgrade" }
+            return objects.sorted().map { object in
+                var issue = UpgradeIssue(fact, object, effect: "", fix: fix)
+                issue.message =
+                    "\(object) was written as \(api), which Kubernetes 1.\(fact.minor) does not serve any more"
+                    + (fact.stored == true ? ": the object becomes unreadable" : "")
+                return issue
+            }
+        }
+    }
+
+    /// Finds removed APIs that clients still request. The API server counts these requests, but does not name the
+    /// client.
+    private func requestedAPIs(_ old: Int?, _ new: Int) -> [UpgradeIssue] {
+        cluster.upgradeCheckData.deprecatedAPIs.compactMap { api in
+            guard let removal = Version(api.removedIn) else { return nil }
+            var fact = ReleaseChange(api: api.name, minor: removal.minor)
+            guard fact.isCrossed(from: old, to: new) else { return nil }
+            fact = table.facts.first { $0.kind == .api && $0.removes(api.name) } ?? fact
+            var issue = UpgradeIssue(
+                fact,
+                api.name,
+                effect: "",
+                severity: .warning,
+                fix:
+                    "find the client in the audit log (annotation k8s.io/deprecated) and update it before the upgrade; "
+                    + "Kubernetes' own controllers are updated with it"
+            )
+            issue.message =
+                "somebody uses \(api.name), which Kubernetes \(api.removedIn) does not serve any more"
+            return issue
+        }
+    }
+
+    /// Finds volume types that the new kubelet cannot mount. Migrated types still work on nodes that have the CSI
+    /// driver.
+    private func volumeIssues(_ old: Int?, _ new: Int) -> [UpgradeIssue] {
+        cluster.upgradeCheckData.uses.sorted { $0.key < $1.key }.flatMap { kind, objects -> [UpgradeIssue] in
+            guard let fact = table.removals(ofVolume: kind).first(where: { $0.isCrossed(from: old, to: new) }) else {
+                return []
+            }
+            let driver = fact.isMigration ? fact.successor : nil
+            // A snapshot without CSINode objects does not show which CSI drivers the nodes have, so skip the check.
+            if driver != nil, cluster.missingKinds.contains(.volumeLimits) { return [] }
+            let without = driver.map { driver in
+                cluster.nodes.filter { !$0.isVirtual && cluster.volumeLimits[$0.name]?[driver] == nil }.map(\.name)
+            }
+            if let without, without.isEmpty { return [] }
+            return objects.sorted().map { object in
+                var issue = UpgradeIssue(fact, object, effect: "", severity: .warning)
+                issue.message =
+                    "\(object) uses the volume type \(kind), which Kubernetes 1.\(fact.minor) does not mount"
+                if let driver, let without {
+                    issue.message +=
+                        " without the driver \(driver), which is missing on \(without.joined(separator: ", "))"
+                }
+                return issue
+            }
+        }
+    }
+
+    private func usageIssues(_ old: Int?, _ new: Int) -> [UpgradeIssue] {
+        table.objectChanges.filter { $0.isCrossed(from: old, to: new) && (mayBeKubeadm || $0.component != "kubeadm") }
+            .flatMap { fact -> [UpgradeIssue] in
+                guard let when = fact.when else { return [] }
+                let effect = fact.effect ?? ""
+                if let usage = when.pods {
+                    return pods(usage).map { UpgradeIssue(fact, $0, effect: effect) }
+                }
+                if let name = when.addOn {
+                    return runs(name, shippedBy: fact.component)
+                        ? [UpgradeIssue(fact, "\(name) runs", effect: effect)] : []
+                }
+                guard let kind = when.objects else {
+                    return [UpgradeIssue(fact, "clusters of kubeadm", effect: effect)]
+                }
+                let written = cluster.upgradeCheckData.writtenAPIs.filter { "\($0.key)".hasSuffix(kind) }.values
+                    .joined()
+                return Set(written).union(cluster.upgradeCheckData.uses[kind] ?? []).sorted()
+                    .map { UpgradeIssue(fact, $0, effect: effect) }
+            }
+    }
+
+    private func runs(_ addOn: String, shippedBy distribution: String?) -> Bool {
+        cluster.upgradeCheckData.addOns.contains { $0.name == addOn && $0.shippedBy == distribution }
+            && cluster.nodes.contains { $0.kubeletVersion?.distribution?.key == distribution }
+    }
+
+    private func pods(_ usage: DeprecatedPodFeature) -> [String] {
+        switch usage {
+        case .selectsMaster:
+            return podNames { pod in
+                let keys = pod.nodeAffinity.flatMap(\.matchExpressions).map(\.key) + pod.nodeSelector.keys
+                return keys.contains(Self.master)
+            }
+        case .toleratesOnlyMaster:
+            return podNames { pod in
+                guard pod.node.map(servers.contains) == true, !pod.isMirror else { return false }
+                let keys = pod.tolerations.map(\.key)
+                return keys.contains(Self.master) && !keys.contains(Self.controlPlane) && !keys.contains(nil)
+            }
+        case .hasSeccompAnnotations, .isStaticWithSeccompAnnotations, .isStaticWithReferences:
+            return (cluster.upgradeCheckData.uses[usage.rawValue] ?? []).sorted()
+        }
+    }
+
+    private func podNames(_ matches: (Pod) -> Bool) -> [String] {
+        cluster.pods.compactMap { pod in !pod.isFinished && matches(pod) ? "pod \(pod.id)" : nil }
+    }
+
+    private static let master = "node-role.kubernetes.io/master"
+    private static let controlPlane = "node-role.kubernetes.io/control-plane"
+}
+
+extension ReleaseChange {
+    /// True if the volume type was migrated to a CSI driver, which is required from this release on.
+    fileprivate var isMigration: Bool { when?.driver == true }
+
+    /// Whether this change removes the given resource, such as `policy/v1beta1 poddisruptionbudgets`.
+    fileprivate func removes(_ resource: String) -> Bool {
+        let words = resource.split(separator: " ")
+        guard words.count == 2 else { return false }
+        let kind = name.split(separator: "/").last?.lowercased() ?? ""
+        return name.hasPrefix("\(words[0])/") && words[1].hasPrefix(kind.dropLast())
+    }
+}

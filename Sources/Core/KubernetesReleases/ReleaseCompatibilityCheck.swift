@@ -1,0 +1,267 @@
+package import ClusterModel
+
+/// Checks a cluster against what the Kubernetes releases on an upgrade path remove or require.
+package struct ReleaseCompatibilityCheck: Sendable {
+    /// An argument of a Kubernetes component, together with a change in a Kubernetes release that affects the argument.
+    private struct Match: Hashable {
+        var fact: ReleaseChange
+        var argument: ComponentArgument
+    }
+
+    let cluster: Cluster
+    let table: ReleaseChangeTable
+    let servers: Set<String>
+    /// The arguments by node. Arguments for all nodes have the empty string as key.
+    private let arguments: [String: [ComponentArgument]]
+    private let nodeMatches: [String: [Match]]
+    /// The name of the cluster-wide configuration that sets an affected argument, for messages. The key is the name of
+    /// the release change and the component.
+    private let origins: [[String]: String]
+    /// The affected arguments from configurations that all nodes share, each with the release change that affects it.
+    private let sharedMatches: [Match]
+    /// True if the cluster is known to use kubeadm, or probably uses it (see `looksLikeKubeadm`).
+    let mayBeKubeadm: Bool
+    /// For each node whose etcd is embedded in the distribution, as in k3s: the version of the distribution. An
+    /// embedded etcd has no pod from which its own version could be read.
+    private let builtInMembers: [String: Version]
+
+    /// - Parameter servers: the nodes that serve the API.
+    package init(_ cluster: Cluster, servers: Set<String>, table: ReleaseChangeTable = .kubernetes) {
+        (self.cluster, self.servers, self.table) = (cluster, servers, table)
+        arguments = Dictionary(grouping: cluster.upgradeCheckData.arguments) { $0.node ?? "" }
+        let matches = cluster.upgradeCheckData.arguments.flatMap { argument in
+            table.changes(affecting: argument).map { Match(fact: $0, argument: argument) }
+        }
+        nodeMatches = Dictionary(grouping: matches.filter { $0.argument.node != nil }) { $0.argument.node ?? "" }
+        // Avoid reporting an argument twice. If the argument was also found on a node, ignore its occurrence in the
+        // configuration that all nodes share.
+        let shared = matches.filter { $0.argument.node == nil }
+        origins = Dictionary(
+            shared.compactMap { match in
+                match.argument.source.map { ([match.fact.name, match.argument.component], $0) }
+            }
+        ) { first, _ in first }
+        let reported = Set(nodeMatches.values.joined().map { [$0.fact.name, $0.argument.component] })
+        sharedMatches = shared.filter { !reported.contains([$0.fact.name, $0.argument.component]) }
+        mayBeKubeadm = cluster.upgradeCheckData.isKubeadm || cluster.looksLikeKubeadm
+        builtInMembers = cluster.builtInMembers
+    }
+
+    /// The issues of upgrading one node.
+    ///
+    /// - Parameters:
+    ///   - old: The node's minor before the upgrade. Nil if unknown.
+    ///   - new: The target minor.
+    ///   - handled: Whether the playbook's steps take care of an argument.
+    package func issues(
+        of node: Node,
+        from old: Int?,
+        to new: Int,
+        handled: (String) -> Bool = { _ in false }
+    ) -> [UpgradeIssue] {
+        let matches = (nodeMatches[node.name] ?? []) + sharedMatches.filter { runs($0.argument.component, on: node) }
+        var found = matches.compactMap { match -> UpgradeIssue? in
+            guard match.fact.isCrossed(from: old, to: new), isMet(match.fact, by: node, old, new) else { return nil }
+            var result = issue(of: node, match, to: new, handled)
+            result.component = match.argument.component
+            return result
+        }
+        for fact in table.nodeChanges where fact.isCrossed(from: old, to: new) {
+            guard isMet(fact, by: node, old, new), let subject = subject(of: fact, node) else { continue }
+            found.append(issue(fact, subject.text, weight: subject.weight))
+        }
+        return found + skippedKubeadmCleanups(node, old, new, handled)
+    }
+
+    /// One issue for all these nodes, whose etcd is too old for the release.
+    package func issue(_ fact: ReleaseChange, ofMembers nodes: [String]) -> UpgradeIssue {
+        issue(fact, subject(of: fact, members: nodes), weight: nil)
+    }
+
+    private func subject(of fact: ReleaseChange, members nodes: [String]) -> String {
+        let isBuiltIn = fact.when?.fixedIn != nil
+        let found = nodes.compactMap { isBuiltIn ? builtInMembers[$0] : memberVersion(on: $0) }
+        let versions = Set(found).sorted().map { "\($0)" }.joined(separator: " and ")
+        let what = isBuiltIn ? "\(versions), whose etcd is older than \(fact.when?.member ?? "")" : "etcd \(versions)"
+        return "\(nodes.joined(separator: ", ")) \(nodes.count == 1 ? "runs" : "run") \(what)"
+    }
+
+    private func issue(_ fact: ReleaseChange, _ subject: String, weight: ReleaseChange.Severity?) -> UpgradeIssue {
+        var result = UpgradeIssue(fact, subject, effect: fact.effect ?? "", severity: weight)
+        if mayBeKubeadm, let own = fact.withKubeadm {
+            result.fix = "\(LocalizableMessage(own.remedy)): \(command: LocalizableMessage(own.command))"
+        }
+        return result
+    }
+
+    /// The etcd version that the node will have after the minor upgrades that the plan contains so far.
+    private func memberVersion(on node: String) -> Version? {
+        guard let present = cluster.memberVersions[node] else { return nil }
+        let brought = cluster.upgradeCheckData.passedMinors[node, default: []].compactMap(table.etcdMinor).max()
+        return brought.flatMap { $0.hasLaterMinor(than: present) ? $0 : nil } ?? present
+    }
+
+    /// Whether the node runs this component, and so uses its shared configuration.
+    private func runs(_ component: String, on node: Node) -> Bool {
+        component == "kubelet" ? true : servers.isEmpty || servers.contains(node.name)
+    }
+
+    private func issue(of node: Node, _ match: Match, to new: Int, _ handled: (String) -> Bool) -> UpgradeIssue {
+        let (fact, argument) = (match.fact, match.argument)
+        let location = argument.node.map { "on \($0)" } ?? argument.source.map { "in \($0)" } ?? "on \(node.name)"
+        let subject = "\(argument.component) \(location) has \(fact.displayText(argument))"
+        // True if kubeadm itself removes the argument during this upgrade, so that the user need not act.
+        let isTakenOut =
+            fact.cleaner.map { cleaner in
+                mayBeKubeadm
+                    && (new == cleaner || cluster.upgradeCheckData.passedMinors[node.name]?.contains(cleaner) == true)
+            } ?? false
+        if isTakenOut, let cleaner = fact.cleaner {
+            let effect = "the program does not know it; kubeadm takes it out with 1.\(cleaner)"
+            return UpgradeIssue(fact, subject, effect: effect, severity: .info, fix: "nothing to do with kubeadm")
+        }
+        let isHandled = fact.kind != .gate && handled(argument.name)
+        let origin = argument.source ?? origins[[fact.name, argument.component]]
+        let file = origin.map { " (it stands in \($0))" } ?? ""
+        return UpgradeIssue(
+            fact,
+            subject,
+            effect: fact.effect ?? fact.defaultEffect,
+            severity: isHandled ? .info : nil,
+            fix: fact.advice + (argument.node == nil ? "" : file)
+        )
+    }
+
+    /// kubeadm removes some obsolete arguments from a node only during the upgrade to one specific minor version.
+    /// Reports an issue if the node's upgrade skips that version. Applies to nodes whose arguments were not read; such
+    /// nodes are assumed to have the argument.
+    private func skippedKubeadmCleanups(
+        _ node: Node,
+        _ old: Int?,
+        _ new: Int,
+        _ handled: (String) -> Bool
+    ) -> [UpgradeIssue] {
+        guard cluster.upgradeCheckData.isKubeadm, let old, !cluster.upgradeCheckData.inspectedNodes.contains(node.name)
+        else { return [] }
+        return table.kubeadmCleanups.filter { $0.minor > old && $0.minor < new }.map { fact in
+            let argument = fact.when?.argument ?? fact.name
+            let subject = "\(node.name) goes from 1.\(old) to 1.\(new) in one step with the argument \(argument)"
+            return UpgradeIssue(fact, subject, effect: fact.effect ?? "", severity: handled(argument) ? .info : nil)
+        }
+    }
+}
+
+// MARK: Nodes
+
+extension ReleaseCompatibilityCheck {
+    /// Whether the node meets all conditions of the release change.
+    private func isMet(_ fact: ReleaseChange, by node: Node, _ old: Int?, _ new: Int) -> Bool {
+        if fact.component == "kubeadm", !mayBeKubeadm { return false }
+        guard let when = fact.when else { return true }
+        if let runtime = when.runtime {
+            guard node.containerRuntime.hasPrefix("\(runtime)://") else { return false }
+            if let before = when.before {
+                let text = node.containerRuntime.dropFirst(runtime.count + 3)
+                guard let version = Version(text), let limit = ReleaseChange.version(before), version < limit else {
+                    return false
+                }
+            }
+        }
+        if when.devices == true, node.allocatable.extended.keys.allSatisfy({ !$0.contains("/") }) { return false }
+        if let kernel = when.kernel {
+            guard let version = node.kernel, let limit = ReleaseChange.version(kernel), version < limit else {
+                return false
+            }
+        }
+        if let fixedIn = when.fixedIn {
+            guard hasOldBuiltInMember(node, fact, fixedIn.compactMap { Version($0) }) else { return false }
+        } else if let member = when.member {
+            guard let version = memberVersion(on: node.name), let limit = Version(member) else { return false }
+            // If any etcd member already has a newer minor version, the etcd upgrade has begun. Report no issue then:
+            // the other members must follow, so their upgrade must not be blocked.
+            let isUnderWay = cluster.memberVersions.values.contains { $0.hasLaterMinor(than: limit) }
+            guard version < limit, !isUnderWay else { return false }
+        }
+        if when.servers == true, !servers.contains(node.name) || servers.count < 2 { return false }
+        if let from = when.from, old.map({ $0 >= from }) ?? true { return false }
+        return when.lands != true || fact.minor == new
+    }
+
+    /// True if the etcd that is embedded in the node's distribution, such as k3s, is too old for the change. A version
+    /// without a patch number counts as the newest patch. False once any etcd node has the change's Kubernetes minor
+    /// version, because the other nodes must then follow.
+    private func hasOldBuiltInMember(_ node: Node, _ fact: ReleaseChange, _ fixedIn: [Version]) -> Bool {
+        guard let release = builtInMembers[node.name], release.distribution?.key == fact.component else { return false }
+        return release.patch != nil && !fixedIn.contains(where: release.reaches)
+            && builtInMembers.values.allSatisfy { $0.minor < fact.minor }
+    }
+
+    /// Describes how the release change affects the node. If `weight` is set, it replaces the change's usual severity.
+    /// Nil if the node is not affected.
+    private func subject(of fact: ReleaseChange, _ node: Node) -> (text: String, weight: ReleaseChange.Severity?)? {
+        guard let when = fact.when else { return nil }
+        if when.cgroups != nil { return cgroupSubject(of: node, fact) }
+        if when.runtime != nil { return ("\(node.name) runs \(node.containerRuntime)", nil) }
+        if when.kernel != nil, let kernel = node.kernel { return ("\(node.name) runs Linux \(kernel)", nil) }
+        if when.member != nil { return (subject(of: fact, members: [node.name]), nil) }
+        if when.servers != nil { return ("\(node.name) is one of \(servers.count) API servers", nil) }
+        return ("\(node.name) does not stop on its way", nil)
+    }
+
+    private func cgroupSubject(of node: Node, _ fact: ReleaseChange) -> (String, ReleaseChange.Severity?)? {
+        func states(_ name: String, _ value: String) -> Bool {
+            [node.name, ""].contains { location in
+                arguments[location, default: []].contains { $0.name == name && $0.value == value }
+            }
+        }
+        if fact.component == "kubelet", states(ComponentArgument.failCgroupV1, "false") { return nil }
+        if cluster.upgradeCheckData.inspectedNodes.contains(node.name) {
+            return states(ComponentArgument.cgroupVersion, "1") ? ("\(node.name) has cgroup v1", nil) : nil
+        }
+        guard CgroupDefaults.usesV1(on: node.systemImage) else { return nil }
+        return ("\(node.name) runs \(node.systemImage), which has cgroup v1 unless it is told otherwise", .warning)
+    }
+}
+
+extension KubernetesDistribution {
+    /// The distribution's name as written in the built-in JSON tables, such as `k3s`.
+    var key: String { name.lowercased() }
+}
+
+extension Cluster {
+    fileprivate var builtInMembers: [String: Version] {
+        let ofDistribution = nodes.filter { $0.kubeletVersion?.distribution != nil && memberVersions[$0.name] == nil }
+        // Return early, because finding the etcd members scans all pods.
+        if ofDistribution.isEmpty { return [:] }
+        let members = controlPlane.members
+        return ofDistribution.reduce(into: [:]) { if members[$1.name] != nil { $0[$1.name] = $1.kubeletVersion } }
+    }
+
+    /// True if the control plane runs as static pods, and no node shows another distribution.
+    fileprivate var looksLikeKubeadm: Bool {
+        guard !effectiveServerVersions.isEmpty || !memberVersions.isEmpty else { return false }
+        return nodes.allSatisfy { $0.kubeletVersion?.distribution == nil && !$0.isTalos }
+    }
+}
+
+extension ReleaseChange {
+    /// The default effect for this kind of change.
+    fileprivate var defaultEffect: String {
+        switch kind {
+        case .gate where set != nil: "the program refuses that value, and does not start"
+        case .gate: "the program does not know this feature gate, and does not start"
+        case .configuration: "the program refuses this configuration, and does not start"
+        default:
+            when == nil && !name.contains("=")
+                ? "the program does not know this argument, and does not start"
+                : "the program refuses this value, and does not start"
+        }
+    }
+
+    /// The argument as a message shows it.
+    fileprivate func displayText(_ argument: ComponentArgument) -> String {
+        if kind == .gate { return "the feature gate \(name)\(set.map { "=\($0)" } ?? "")" }
+        if name.hasPrefix("--"), when == nil { return name }
+        return argument.value.isEmpty ? argument.name : "\(argument.name)=\(argument.value)"
+    }
+}

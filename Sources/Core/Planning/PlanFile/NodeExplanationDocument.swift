@@ -1,0 +1,55 @@
+/// The JSON form of a node's explanation (`evenkeel plan --explain NODE --output json`).
+///
+/// A forbidden earlier wave has `rule` and `why`. A possible one has `cost`, if that was computed.
+package struct NodeExplanationDocument: Hashable, Sendable, Encodable {
+    struct AssignedWaveEntry: Hashable, Encodable {
+        var wave: Int
+        var version: String?
+        var reason: String
+        var earlier: [EarlierWaveEntry]
+    }
+
+    struct EarlierWaveEntry: Hashable, Encodable {
+        var wave: Int
+        var possible: Bool
+        var rule: NodeExplanation.BlockingRule?
+        var why: String?
+        var cost: NodeExplanation.PlanCostIncrease?
+    }
+
+    private let apiVersion = "evenkeel/v1"
+    private let kind = "Explanation"
+    private var node: String
+    private var waves: [AssignedWaveEntry]
+    private var findings: [FindingEntry]
+    private var passedOver: String?
+
+    package init(_ explanation: NodeExplanation) {
+        node = explanation.node
+        waves = explanation.assignments.map { assignment in
+            AssignedWaveEntry(
+                wave: assignment.wave,
+                version: assignment.version.map { "\($0)" },
+                reason: assignment.reason,
+                earlier: assignment.earlier.map(EarlierWaveEntry.init)
+            )
+        }
+        findings = explanation.findings.map(FindingEntry.init)
+        passedOver = explanation.skipReason
+    }
+}
+
+extension NodeExplanationDocument.EarlierWaveEntry {
+    fileprivate init(_ alternative: NodeExplanation.EarlierWave) {
+        wave = alternative.wave
+        switch alternative.verdict {
+        case .forbidden(let blockingRule, let reason):
+            possible = false
+            rule = blockingRule
+            why = reason
+        case .possible(let extraCost):
+            possible = true
+            cost = extraCost
+        }
+    }
+}

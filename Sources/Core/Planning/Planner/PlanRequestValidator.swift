@@ -1,0 +1,66 @@
+import ClusterModel
+
+/// Finds mistakes in a plan request and its policy: unknown node names, node pools without nodes, and expired waivers
+/// (findings that the user accepted until a date).
+struct PlanRequestValidator {
+    private let cluster: Cluster
+    private let request: PlanRequest
+    private let policy: MaintenancePolicy
+    private let now: Instant
+
+    init(cluster: Cluster, request: PlanRequest, policy: MaintenancePolicy, at now: Instant) {
+        self.cluster = cluster
+        self.request = request
+        self.policy = policy
+        self.now = now
+    }
+
+    /// The findings whose rule is not yet reported in `known`.
+    func findings(excluding known: [Finding]) -> [Finding] {
+        var found: [Finding] = []
+        if !known.contains(where: { $0.rule == .missingNode }) { found += missingNodes() }
+        if !known.contains(where: { $0.rule == .expiredWaiver }) { found += expiredWaivers() }
+        return found + emptyPools()
+    }
+
+    private func emptyPools() -> [Finding] {
+        if cluster.nodes.isEmpty { return [] }
+        return policy.pools.map(\.selector).filter { selector in
+            !cluster.nodes.contains { selector.matches($0.labels) }
+        }.map { selector in
+            Finding(
+                rule: .missingPool,
+                severity: .warning,
+                message: "no node matches \(selector.text), so the limit of this pool has no effect",
+                fix: "correct the labels, or remove the pool"
+            )
+        }
+    }
+
+    private func missingNodes() -> [Finding] {
+        var names = (request.nodeNames ?? []) + request.skippedNodes
+        if case .replace(let node, let with) = request.purpose { names += [node] + (with.map { [$0] } ?? []) }
+        return Set(names).sorted().filter { cluster.node($0) == nil }.map { name in
+            Finding(
+                rule: .missingNode,
+                severity: .obstacle,
+                node: name,
+                message: "\(name) is not in the cluster",
+                fix: "correct the name, or take the snapshot again"
+            )
+        }
+    }
+
+    private func expiredWaivers() -> [Finding] {
+        policy.waivers.filter { $0.expires <= now }.map { waiver in
+            Finding(
+                rule: .expiredWaiver,
+                severity: .warning,
+                subject: waiver.text,
+                message: "the waiver of \(waiver.rule.rawValue) for \(waiver.subject) (\(waiver.reason)) "
+                    + "expired at \(waiver.expires) and counts for nothing",
+                fix: "remove the obstacle, or have it waived again"
+            )
+        }
+    }
+}

@@ -1,0 +1,207 @@
+import ClusterModel
+
+/// Explains why a PDB or a default budget allows no eviction, and what the user can change.
+struct BlockingPDBExplainer {
+    typealias Explanation = (rule: Finding.Rule, why: LocalizableMessage, fix: LocalizableMessage)
+
+    private let context: PreflightContext
+    /// The unfinished pods of each workload. Without this index, thousands of PDBs would take minutes.
+    private let podsByWorkload: [WorkloadID: [Int]]
+
+    init(context: PreflightContext) {
+        var podsByWorkload: [WorkloadID: [Int]] = [:]
+        let pods = context.cluster.pods
+        for index in pods.indices where !pods[index].isFinished {
+            if let workload = pods[index].workload { podsByWorkload[workload, default: []].append(index) }
+        }
+        self.context = context
+        self.podsByWorkload = podsByWorkload
+    }
+
+    func explain(_ limit: DisruptionLimit) -> Explanation {
+        if let kind = limit.uncountableKind { return explainUncountable(limit, kind) }
+        if !limit.isCurrent {
+            return (
+                .uncountedBudget, "has not been counted as it stands, and then allows nothing",
+                "plan again in a minute; if it stays so, its conditions say why: minAvailable as a number also counts pods "
+                    + "without a controller"
+            )
+        }
+        if let holdup = limit.operatorBlocker,
+            let manager = limit.budget.flatMap({ context.cluster.budget($0) })?.managingOperator
+        {
+            switch holdup {
+            case .pod(let pod):
+                return (
+                    .exhaustedBudget,
+                    "allows no eviction, and \(manager.name) changes that only once \(pod) is healthy",
+                    "repair \(pod), or remove it for good as \(manager.name) wants it"
+                )
+            case .component(let program):
+                return (
+                    .exhaustedBudget,
+                    "allows no eviction, and \(manager.name), which would change that, is not at work: \(program.reason)",
+                    program.fix
+                )
+            }
+        }
+        if let manager = limit.conditionalOperator, let condition = manager.condition, limit.isImpossible {
+            return (
+                .exhaustedBudget, "allows no eviction now, and belongs to \(manager.name), which \(manager.actionText)",
+                "wait until \(condition), and plan again"
+            )
+        }
+        if limit.isImpossible { return explainImpossible(limit) }
+        if limit.healthy - limit.desired > 0 {
+            return (
+                .exhaustedBudget, "allows \(limit.allowedByStatus ?? 0) evictions now by its status",
+                "wait until the budget allows an eviction, and plan again"
+            )
+        }
+        if limit.unready > 0, !limit.allowsEvictingUnready {
+            return (
+                .unhealthyPods,
+                "wants \(limit.desired) healthy of \(limit.expected) and has \(limit.healthy), so not even the "
+                    + "\(limit.unready, "unready \(context.wording.pod)") may go",
+                "make the \(context.wording.pod)s ready\(context.wording.unhealthyPodFix)"
+            )
+        }
+        return (
+            .exhaustedBudget,
+            "wants \(limit.desired) healthy of \(limit.expected) and has \(limit.healthy), so none may go now",
+            spentBudgetFix(limit)
+        )
+    }
+
+    private func explainUncountable(_ limit: DisruptionLimit, _ kind: String) -> Explanation {
+        (
+            .uncountedBudget,
+            "needs to know how many pods a \(kind) wants, which that kind does not say: the API server refuses every "
+                + "eviction",
+            kind == "Job"
+                ? "change its selector so that it selects no pod of a Job, or delete the Job once it has ended"
+                : "if its \(context.wording.pod)s do work that ends, wait until they have ended; if they may be evicted, replace "
+                    + "\(limit.rule) with a whole number for minAvailable"
+        )
+    }
+
+    /// Suggests another replica only for a numeric `minAvailable`.
+    /// With other rules, the PDB would require that replica too.
+    private func spentBudgetFix(_ limit: DisruptionLimit) -> LocalizableMessage {
+        let wait: LocalizableMessage = "wait until its \(context.wording.pod)s are healthy"
+        if case .minAvailable(.count) = limit.rule {
+            guard let pod = representativePod(of: limit), !context.canScheduleReplica(of: pod) else {
+                return "\(wait), or add a replica"
+            }
+            // If this pod has no node, it is unschedulable, and so would be another replica.
+            return context.indexed.initialNode[pod] == nil ? lowerMinAvailableFix(to: limit.healthy - 1) : wait
+        }
+        if let fix = stuckPodFix(for: limit) { return fix }
+        guard let pod = limit.firstUnready.map({ context.cluster.pods[$0] }) else { return wait }
+        // The pod may have just started, for example during a rolling update.
+        return "wait until \(pod.id) is Ready; repair it if it does not get there"
+    }
+
+    /// Covers a terminating pod on a NotReady node. If the machine is off, the pod never ends and is never replaced.
+    private func stuckPodFix(for limit: DisruptionLimit) -> LocalizableMessage? {
+        guard context.wording == OrchestratorWording(), let id = limit.budget, let budget = context.cluster.budget(id)
+        else {
+            return nil
+        }
+        let stuck = context.cluster.pods.first { pod in
+            pod.terminating && budget.selects(pod) && pod.node.flatMap(context.cluster.node)?.ready == false
+        }
+        guard let stuck, let node = stuck.node else { return nil }
+        return
+            "\(stuck.id) cannot end on \(node), which is not Ready: repair \(node), or free the pod if that machine is off: "
+            + "`evenkeel drain \(node) --powered-off \(node)`"
+    }
+
+    private func explainImpossible(_ limit: DisruptionLimit) -> Explanation {
+        if let claim = limit.exclusiveClaim {
+            return (
+                .impossibleBudget,
+                "allows no eviction, as its virtual machine cannot be migrated: the access mode of its claim \(claim) is not "
+                    + "ReadWriteMany",
+                "stop the virtual machine for the maintenance, or move its disk to a claim with ReadWriteMany"
+            )
+        }
+        return (
+            .impossibleBudget,
+            "wants \(limit.desired) healthy of \(limit.expected)\(partialSelectionText(for: limit)): it allows no eviction, ever"
+                + (limit.firstUnready.map { ", and \(context.cluster.pods[$0].id) is not Ready" } ?? ""),
+            impossibleBudgetFix(for: limit)
+        )
+    }
+
+    /// Asks to repair unready pods first. Otherwise the changed budget would still allow no eviction.
+    private func impossibleBudgetFix(for limit: DisruptionLimit) -> LocalizableMessage {
+        guard let pod = limit.firstUnready, !isUnschedulable(pod) else { return budgetChangeWithOwner(limit) }
+        return "make its \(context.wording.pod)s ready, then \(budgetChangeWithOwner(limit))"
+    }
+
+    private func isUnschedulable(_ pod: Int) -> Bool {
+        context.indexed.initialNode[pod] == nil && !context.canScheduleReplica(of: pod)
+    }
+
+    /// Says that the PDB selects only a part of a workload, for example the primary of a database.
+    private func partialSelectionText(for limit: DisruptionLimit) -> LocalizableMessage {
+        partlySelectedWorkload(of: limit).map { ", which it selects among those of \($0)" } ?? ""
+    }
+
+    private func partlySelectedWorkload(of limit: DisruptionLimit) -> WorkloadID? {
+        guard case .minAvailable(.count) = limit.rule, !limit.isDefault else { return nil }
+        return limit.workloads.keys.sorted().first {
+            podsByWorkload[$0, default: []].count > limit.workloads[$0, default: 0]
+        }
+    }
+
+    private func budgetChangeWithOwner(_ limit: DisruptionLimit) -> LocalizableMessage {
+        let fix = budgetChange(limit)
+        guard let owner = limit.budget.flatMap({ context.cluster.budget($0) })?.owner else { return fix }
+        return "\(fix), in the \(owner.kind) \(owner.name) that manages the budget"
+    }
+
+    private func budgetChange(_ limit: DisruptionLimit) -> LocalizableMessage {
+        if limit.isDefault { return "allow a default budget of at least 1" }
+        if let fix = limit.budget.flatMap({ context.cluster.budget($0) })?.managingOperator?.fix { return fix }
+        switch limit.rule {
+        case .minAvailable(.count(let count)):
+            if let workload = partlySelectedWorkload(of: limit) {
+                return "let another pod of \(workload) take over its part first, or lower minAvailable"
+            }
+            guard let first = limit.workloads.keys.min() else {
+                return "lower minAvailable to \(max(0, limit.expected - 1))"
+            }
+            if context.cluster.workloads[first]?.usesRecreateStrategy == true {
+                return "lower minAvailable to \(max(0, limit.expected - 1)), as \(first) never runs two pods at once"
+            }
+            if let pod = representativePod(of: limit), !context.canScheduleReplica(of: pod) {
+                return lowerMinAvailableFix(
+                    to: (context.indexed.initialNode[pod] == nil ? limit.healthy : limit.expected) - 1
+                )
+            }
+            if let autoscaler = context.cluster.autoscalers[first] {
+                return
+                    "raise minReplicas of its HorizontalPodAutoscaler \(autoscaler) to \(count + 1), and maxReplicas if that is "
+                    + "lower; or lower minAvailable"
+            }
+            let location: LocalizableMessage =
+                context.cluster.workloads[first]?.owner.map { "in the \($0.kind) \($0.name)" }
+                ?? "(with an autoscaler: its minReplicas)"
+            return "raise the replicas to \(count + 1) \(location), or lower minAvailable"
+        case .minAvailable(.percent): return "replace minAvailable with maxUnavailable 1"
+        case .maxUnavailable: return context.wording.maxUnavailableFix
+        }
+    }
+
+    /// Returns a pod that the limit covers, if possible one that is not Ready.
+    private func representativePod(of limit: DisruptionLimit) -> Int? {
+        guard let workload = limit.workloads.keys.min() else { return limit.firstUnready }
+        return limit.firstUnready ?? podsByWorkload[workload]?.first
+    }
+
+    private func lowerMinAvailableFix(to count: Int) -> LocalizableMessage {
+        "lower minAvailable to \(max(0, count)), as another replica would find no place on another node"
+    }
+}

@@ -1,0 +1,232 @@
+import ClusterModel
+
+/// Explains why the search could not plan a node, and finds further obstacles of the nodes that were already blocked.
+struct UndrainableNodeCheck: PreflightCheck {
+    let context: PreflightContext
+    let search: WaveSearchOutcome
+    let earlier: PreflightReport
+
+    private typealias ReasonNotToWait = (why: LocalizableMessage, fix: LocalizableMessage?)
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        // The trial drains below change these copies, and later trials depend on those changes.
+        var (start, end) = (search.start, search.end)
+        let failedNodes = search.draft.unplanned.sorted()
+        for node in failedNodes { result.obstacles += explainFailure(of: node, in: &end) }
+        if search.draft.workersWait { result.holdBack(search.untriedNodes, for: failedNodes, in: context) }
+
+        let searched = Set(search.draft.waves.flatMap(\.nodes) + failedNodes)
+        var explainedPods = earlier.unschedulablePods.union(result.obstacles.compactMap(\.unschedulablePod))
+        for node in earlier.nodes where !searched.contains(node) {
+            let obstacles = unreportedPods(on: node, except: explainedPods, &start, &end)
+            explainedPods.formUnion(obstacles.compactMap(\.unschedulablePod))
+            result.obstacles += obstacles
+        }
+
+        // Only obstacles without a waiver matter from here on, so the waivers are applied to a copy of the report.
+        var report = earlier
+        report.merge(result, in: context)
+        let rules = obstacleRulesByNode(in: report.findings)
+        for node in report.nodes where report.blockedNodes.contains(node) {
+            result.obstacles += unreportedRules(on: node, reported: rules[nodeName(node), default: []], &start, &end)
+        }
+        return result
+    }
+
+    private func obstacleRulesByNode(in findings: [Finding]) -> [String: [Finding.Rule]] {
+        findings.indices.reduce(into: [:]) { rules, index in
+            guard findings[index].severity == .obstacle, let node = findings[index].node else { return }
+            rules[node, default: []].append(findings[index].rule)
+        }
+    }
+
+    /// Finds the placement rules that would still block the node after the user has fixed the reported ones.
+    ///
+    /// Returns nothing if a reported obstacle is not about placement.
+    private func unreportedRules(
+        on node: Int,
+        reported rules: [Finding.Rule],
+        _ start: inout WaveSearchState,
+        _ end: inout WaveSearchState
+    ) -> [DrainObstacle] {
+        var ignored: PlacementRules = []
+        for rule in rules {
+            let matching = PlacementRules.reportingOrder.filter { $0.rule == rule }.map(\.broken)
+            if matching.isEmpty { return [] }
+            ignored = matching.reduce(ignored) { $0.union($1) }
+            if rule == .volume { ignored.insert(.node) }
+        }
+        if ignored.isEmpty || start.canDrain(node, ignoring: ignored) || end.canDrain(node, ignoring: ignored) {
+            return []
+        }
+        let remaining = PlacementRules.preventing { end.canDrain(node, ignoring: $0.union(ignored)) } ?? []
+        return obstacles(for: remaining.subtracting(ignored), on: node, in: &end)
+    }
+
+    /// Finds the pods of a skipped node that are unschedulable both before the first wave and after the last wave.
+    private func unreportedPods(
+        on node: Int,
+        except explainedPods: Set<Int>,
+        _ start: inout WaveSearchState,
+        _ end: inout WaveSearchState
+    ) -> [DrainObstacle] {
+        let unschedulable = start.unschedulablePods(of: node)
+        let atStart = blockingPods(among: unschedulable, of: node, in: &start).filter { !explainedPods.contains($0) }
+        if atStart.isEmpty { return [] }
+        let atEnd = Set(end.unschedulablePods(of: node))
+        return obstacles(forPods: atStart.filter(atEnd.contains), on: node, in: &end)
+    }
+
+    /// Returns the unschedulable pods that cannot wait for their node. Marks the other ones as waiting in `state`.
+    private func blockingPods(among unschedulable: [Int], of node: Int, in state: inout WaveSearchState) -> [Int] {
+        let mayFitLater = state.podsLackingOnlyCapacity(among: unschedulable, of: node)
+        let cannotReturn = podsThatCannotReturn(among: unschedulable, to: node, in: state)
+        let waiting = Set(
+            unschedulable.filter {
+                !mayFitLater.contains($0) && context.mayWaitForNode($0, for: node) && !cannotReturn.contains($0)
+            }
+        )
+        state.podsWaitingForNode.formUnion(waiting)
+        let blocking = unschedulable.filter {
+            !waiting.contains($0) || reasonNotToWait($0, for: node, in: state) != nil
+        }
+        // One pod may still wait if it is the last eviction under its budget.
+        let canDrain = !blocking.isEmpty && waiting.isSuperset(of: blocking) && state.canDrain(node, ignoring: [])
+        return canDrain ? [] : blocking
+    }
+
+    /// Names each pod that fits on no other node. If each pod fits alone, names the rules that the pods break together.
+    private func explainFailure(of node: Int, in end: inout WaveSearchState) -> [DrainObstacle] {
+        if let deadlock = waiverDeadlock(on: node, end) { return [deadlock] }
+        let unschedulable = end.unschedulablePods(of: node)
+        if unschedulable.isEmpty {
+            let rules = PlacementRules.preventing { end.canDrain(node, ignoring: $0) } ?? .capacity
+            return obstacles(for: rules, on: node, searchFailed: true, in: &end)
+        }
+        let blocking = blockingPods(among: unschedulable, of: node, in: &end)
+        // If each pod could wait alone, the reason is that they cannot all wait together.
+        return obstacles(forPods: blocking.isEmpty ? unschedulable : blocking, on: node, in: &end)
+    }
+
+    /// Explains why each pod fits on no other node, and why it cannot wait for its own node.
+    private func obstacles(forPods pods: [Int], on node: Int, in state: inout WaveSearchState) -> [DrainObstacle] {
+        let cannotReturn = podsThatCannotReturn(among: pods, to: node, in: state)
+        return UnschedulableDiagnosis(context, node, pods, in: &state).found.map { pod, reason in
+            var reason = reason
+            if let noWait = reasonNotToWait(pod, for: node, in: state) {
+                reason.add(noWait, waitingFor: nodeName(node))
+            } else if cannotReturn.contains(pod) {
+                let rule: LocalizableMessage =
+                    state.relations.ruleSet(of: pod).needs.isEmpty ? "topology spread" : "affinity to other pods"
+                let why: LocalizableMessage = ": once that is back, its \(rule) would keep it from there as well"
+                reason.add((why, nil), waitingFor: nodeName(node))
+            }
+            return context.obstacle(
+                forUnschedulable: pod,
+                on: node,
+                reason,
+                searchFailed: true,
+                mayReturn: !cannotReturn.contains(pod)
+            )
+        }
+    }
+
+    /// Returns the pods that affinity or topology spread would keep off their own node, after all of them were evicted.
+    private func podsThatCannotReturn(among pods: [Int], to node: Int, in state: WaveSearchState) -> Set<Int> {
+        let relations = state.relations
+        let rules = relations.rulesAgainstReturn(of: pods.map { ($0, node) })
+        if rules.isEmpty { return [] }
+        return Set(
+            pods.filter { pod in
+                rules.contains(.spread) && !relations.satisfiesSpread(pod, on: node)
+                    || rules.contains(.affinity) && !relations.ruleSet(of: pod).needs.isEmpty
+            }
+        )
+    }
+
+    /// Detects that a pod waits for its node because of a waiver, and its budget then blocks the other evictions there.
+    private func waiverDeadlock(on node: Int, _ end: WaveSearchState) -> DrainObstacle? {
+        let pods = end.podsOnNode[node]
+        let waiting = pods.filter { context.indexed.evictionResult[$0] == .mayWaitForNode }
+        guard
+            let (pod, limit) = waiting.lazy.compactMap({ pod in
+                end.exceededLimit(by: pod, among: pods).map { (pod, $0) }
+            }).first
+        else { return nil }
+        let (id, budgetName, allowed) = (
+            context.indexed.pod(pod).id, context.ledger.limits[limit].name, context.ledger.allowed[limit]
+        )
+        return DrainObstacle(
+            node: node,
+            rule: .budgetDeadlock,
+            pod: id,
+            subjects: [],
+            message:
+                "\(id) may wait for \(nodeName(node)) by a waiver, but \(budgetName) lets only \(allowed) go at once: its other pods "
+                + "there could not leave before \(nodeName(node)) is back",
+            fix:
+                "let \(budgetName) allow as many as there are on \(nodeName(node)), or scale them down for the maintenance"
+        )
+    }
+
+    /// Explains why the pod cannot wait for its node: it cannot return there, or a budget would be exceeded meanwhile.
+    ///
+    /// In the message, `why` directly follows the name of the node.
+    private func reasonNotToWait(_ pod: Int, for node: Int, in end: WaveSearchState) -> ReasonNotToWait? {
+        guard context.mayWaitForNode(pod, for: node) else { return context.reasonNotToReturn(pod, to: node) }
+        var reason: ReasonNotToWait?
+        context.ledger.forEachLimit(of: pod) { limit in
+            let podsDown = end.countLimitUsage(end.podsOnNode[node]).first { $0.limit == limit }?.evictions ?? 0
+            let (budget, allowed) = (context.ledger.limits[limit], context.ledger.allowedOnNode(limit))
+            // A budget that allows nothing now is reported separately. Assume that the user has fixed it.
+            let maxDown = allowed > 0 ? allowed : max(1, budget.expected - budget.desired)
+            if podsDown <= maxDown || budget.toleratesNodeOutage { return }
+            if case .component(let program)? = budget.operatorBlocker {
+                reason = (
+                    why: ": its operator would let \(podsDown) go together, and \(program.reason)", fix: program.fix
+                )
+                return
+            }
+            reason = (
+                why: ": \(budget.name) lets \(allowed) go at once, and \(podsDown) would be away as long as the node",
+                fix: context.fixToAllow(podsDown: podsDown, under: budget, context.indexed.pod(pod).workload)
+            )
+        }
+        return reason
+    }
+
+    /// Returns the obstacles for placement rules that the pods of the node break only together.
+    private func obstacles(
+        for rules: PlacementRules,
+        on node: Int,
+        searchFailed: Bool = false,
+        in end: inout WaveSearchState
+    ) -> [DrainObstacle] {
+        var obstacles: [DrainObstacle] = []
+        for (rule, placementRule) in PlacementRules.reportingOrder where rules.contains(placementRule) {
+            guard let pod = examplePod(for: rule, on: node, in: end) else { continue }
+            for reason in UnschedulableDiagnosis(context, node, [], in: &end).reasons(of: pod, rule) {
+                obstacles.append(context.obstacle(forUnschedulable: pod, on: node, reason, searchFailed: searchFailed))
+            }
+        }
+        return obstacles
+    }
+
+    /// Picks a pod to which the rule applies. Pods with a waiver come last, because a second waiver would not help.
+    private func examplePod(for rule: Finding.Rule, on node: Int, in end: WaveSearchState) -> Int? {
+        let all = end.podsOnNode[node]
+        let pods =
+            all.filter { context.indexed.evictionResult[$0] != .mayWaitForNode }
+            + all.filter { context.indexed.evictionResult[$0] == .mayWaitForNode }
+        return pods.first { pod in
+            let kind = end.relations.ruleSet(of: pod)
+            return switch rule {
+            case .topologySpread: !kind.spreads.isEmpty
+            case .podAntiAffinity: !kind.avoids.isEmpty
+            case .hostPort: !kind.ports.isEmpty
+            default: !kind.needs.isEmpty || !kind.sharedVolumes.isEmpty
+            }
+        } ?? pods.first
+    }
+}

@@ -1,0 +1,99 @@
+import ClusterModel
+
+/// Reports what the snapshot lacks, and which of its objects are inconsistent.
+struct SnapshotCompletenessCheck: PreflightCheck {
+    let context: PreflightContext
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        for kind in Cluster.ObjectKind.allCases where cluster.missingKinds.contains(kind) && isNeeded(kind) {
+            result.add(finding(forMissing: kind))
+        }
+        for missed in cluster.missedChecks { result.add(Finding(missed)) }
+        result.findings += findingsForSourceNotes()
+        return result
+    }
+
+    private func finding(forMissing kind: Cluster.ObjectKind) -> Finding {
+        let (effect, resources): (LocalizableMessage, String) =
+            switch kind {
+            case .volumes: ("pods are taken to reach their volumes from every node", "pv,pvc,storageclass")
+            case .volumeLimits: ("nodes are taken to attach any number of volumes", "csinodes")
+            case .namespaces: ("terms that select namespaces by label find none", "namespaces")
+            case .budgets: ("only the default budget protects workloads", "pdb")
+            case .workloads: ("every workload is taken to want the pods it has", "deploy,rs,sts,ds,jobs")
+            case .nodes: ("nothing can be planned", "nodes")
+            case .pods: ("what runs in other namespaces is not counted", "pods")
+            }
+        let gap: LocalizableMessage =
+            kind == .pods ? "has only the pods of \(namespacesText)" : "holds no \(kind.rawValue)"
+        return Finding(
+            rule: .missingKind,
+            severity: .warning,
+            subject: kind.rawValue,
+            message: "the snapshot \(gap): \(effect)",
+            fix: "take it with kubectl get \(resources) -A -o json as well"
+        )
+    }
+
+    /// Names the namespaces whose pods are in a partial snapshot.
+    private var namespacesText: String {
+        let names = Set(cluster.pods.map(\.id.namespace)).sorted()
+        return names.count > 3 ? "\(names.count) namespaces" : names.map { "`\($0)`" }.joined(separator: " and ")
+    }
+
+    /// Returns one finding for each kind of note, with the number of such notes.
+    private func findingsForSourceNotes() -> [Finding] {
+        var groups: [(fix: LocalizableMessage, severity: Finding.Severity, text: LocalizableMessage, count: Int)] = []
+        for source in cluster.notes {
+            guard let (fix, severity) = source.advice else { continue }
+            if let index = groups.firstIndex(where: { $0.fix == fix }) {
+                groups[index].count += 1
+            } else {
+                groups.append((fix, severity, source.message, 1))
+            }
+        }
+        return groups.map { group in
+            let more: LocalizableMessage = group.count == 1 ? "" : " (and \(group.count - 1) more like it)"
+            return Finding(
+                rule: .inconsistentObject,
+                severity: group.severity,
+                message: group.text + more,
+                fix: group.fix
+            )
+        }
+    }
+
+    private func isNeeded(_ kind: Cluster.ObjectKind) -> Bool {
+        switch kind {
+        case .volumes: cluster.hasPod { !$0.claims.isEmpty }
+        case .volumeLimits: cluster.hasPod(whereTemplate: \.mountsVolumes)
+        case .namespaces:
+            cluster.hasPod { pod in
+                (pod.podAffinity + pod.podAntiAffinity).contains { $0.namespaceSelector != nil }
+            }
+        case .nodes, .pods, .workloads, .budgets: true
+        }
+    }
+}
+
+extension Finding {
+    init(_ missed: SkippedUpgradeCheck) {
+        self.init(rule: .notChecked, severity: .warning, message: missed.message, fix: missed.fix)
+    }
+}
+
+extension SnapshotWarning {
+    /// The fix and the severity of the note. Nil if the note is already reported as a missed check.
+    fileprivate var advice: (fix: LocalizableMessage, severity: Finding.Severity)? {
+        switch self {
+        case .unknownNode: ("take the nodes and the pods at the same moment", .warning)
+        case .ownerCycle: ("correct the ownerReferences", .note)
+        case .duplicate: ("take the snapshot again, in one call", .warning)
+        case .foreignFile: ("nothing, unless it should be part of the snapshot", .note)
+        case .notPermitted: nil
+        case .notServed: ("nothing, unless the API should serve them", .note)
+        case .remark(_, let fix, let isWarning): (fix, isWarning ? .warning : .note)
+        }
+    }
+}

@@ -1,0 +1,41 @@
+import ClusterModel
+
+/// Reports PDBs that select no pod.
+struct UnusedPDBCheck: PreflightCheck {
+    let context: PreflightContext
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        if context.ledger.emptyBudgets.isEmpty { return result }
+        let scaledToZero = Dictionary(
+            grouping: cluster.workloads.values.filter { $0.replicas == 0 },
+            by: \.id.namespace
+        )
+        for budget in context.ledger.emptyBudgets.map({ cluster.budgets[$0] }) {
+            // Some operators keep a PDB for pods that they label only when needed.
+            if budget.managingOperator != nil { continue }
+            let correction: LocalizableMessage = "correct its selector, or delete it"
+            let owner = Self.likelyWorkload(of: budget, among: scaledToZero[budget.id.namespace, default: []])
+            result.add(
+                Finding(
+                    rule: .emptyBudget,
+                    severity: .note,
+                    budget: budget.id,
+                    message: "budget \(budget.id) selects no pod",
+                    fix: owner.map { "nothing, if it is for \($0), which has 0 replicas; otherwise \(correction)" }
+                        ?? correction
+                )
+            )
+        }
+        return result
+    }
+
+    /// Returns a workload whose pods the PDB would select. Otherwise returns a workload whose pod labels are unknown.
+    private static func likelyWorkload(of budget: DisruptionBudget, among scaledToZero: [Workload]) -> WorkloadID? {
+        let selected = scaledToZero.filter {
+            $0.scaledToZeroLabels.map { budget.selector?.matches($0) ?? false } ?? false
+        }
+        let unknown = scaledToZero.filter { $0.scaledToZeroLabels == nil }
+        return (selected.isEmpty ? unknown : selected).map(\.id).min()
+    }
+}

@@ -1,0 +1,133 @@
+import ClusterModel
+
+/// Lists all disruption limits, how many evictions each allows, and which limits apply to each pod. A limit is a PDB,
+/// or Evenkeel's default limit for a workload without a PDB.
+///
+/// Follows `pkg/controller/disruption/disruption.go` and `pkg/registry/core/pod/storage/eviction.go` of Kubernetes.
+struct DisruptionLimitTable {
+    private(set) var limits: [DisruptionLimit] = []
+    /// For each disruption limit, such as a PDB: the number of evictions that it allows at once.
+    private(set) var allowed: [Int] = []
+    /// The PDBs under which all pods of one node together count as one eviction. A Kubernetes operator manages such a
+    /// PDB, and lets one node be drained at a time.
+    private(set) var perNodeLimits: Set<Int> = []
+    /// For each pod: the index of the disruption limit (such as a PDB) that its eviction counts against. -1 if there is
+    /// none.
+    private var firstLimit: [Int32]
+    /// For a pod that several PDBs select: the PDBs other than the one in `firstLimit`. Filled only if the user has
+    /// accepted the overlap, so that the pod may be evicted.
+    private var extraLimits: [Int: [Int]] = [:]
+    /// For each pod that several PDBs select: these PDBs. The API server refuses to evict such a pod.
+    private(set) var overlappingBudgets: [Int: [Int]] = [:]
+    /// The indices of the PDBs that select no unfinished pod.
+    private(set) var emptyBudgets: [Int] = []
+
+    init(cluster: Cluster, defaultBudget: CountOrPercent?, waivers: ActiveWaivers) {
+        let selection = DisruptionBudgetIndex(cluster.budgets)
+        var memo = SelectorMatchCache()
+        let selecting = cluster.mapByTemplate { memo.selecting($0, selection.budgets) }
+        var members: [[Int]] = Array(repeating: [], count: cluster.budgets.count)
+        // Also collect, for each PDB, the finished pods whose controller has no replica count. Kubernetes' disruption
+        // controller looks up the controllers of finished pods too, and fails on such a pod.
+        var ended = members
+        for (pod, budgets) in selecting.enumerated() where !budgets.isEmpty {
+            if !cluster.pods[pod].isFinished {
+                for budget in budgets { members[budget].append(pod) }
+            } else if cluster.pods[pod].owner?.isCountable == false {
+                for budget in budgets { ended[budget].append(pod) }
+            }
+        }
+        let absent = cluster.unavailableComponents
+        for (budget, pods) in members.enumerated() {
+            if pods.isEmpty { emptyBudgets.append(budget) }
+            limits.append(
+                DisruptionLimit(
+                    cluster.budgets[budget],
+                    pods: pods,
+                    ended: ended[budget],
+                    in: cluster,
+                    without: absent
+                )
+            )
+        }
+        firstLimit = Array(repeating: -1, count: cluster.pods.count)
+        let isLimited = cluster.mapByTemplate(\.mayBeReplica)
+        let unselected = isLimited.indices.filter { isLimited[$0] && selecting[$0].isEmpty }
+        let defaults = defaultBudget.map { addDefaults($0, for: unselected, isLimited, in: cluster) } ?? [:]
+        for limit in limits.indices where waivers.waivesLimit(of: limits[limit].subject) {
+            limits[limit].allowedWithoutWaiver = limits[limit].allowed
+            limits[limit].allowed = max(1, limits[limit].allowed)
+        }
+        allowed = limits.map(\.allowed)
+        perNodeLimits = Set(limits.indices.filter { limits[$0].managingOperator != nil })
+        let letsJobsEnd = waivers.policy.jobs.waitsForJobs
+        for row in cluster.templateRanges {
+            let (pod, budgets) = (cluster.pods[row.lowerBound], selecting[row.lowerBound])
+            if letsJobsEnd, pod.owner?.kind == "Job" { continue }
+            let own = isLimited[row.lowerBound] ? pod.workload.flatMap { defaults[$0] } : nil
+            guard let limit = budgets.first ?? own else { continue }
+            for index in row where !cluster.pods[index].isFinished && cluster.pods[index].phase != .pending {
+                if budgets.count > 1 {
+                    recordOverlap(index, cluster.pods[index], budgets, waivers)
+                } else if cluster.pods[index].ready || !limits[limit].allowsEvictingUnready {
+                    firstLimit[index] = Int32(limit)
+                }
+            }
+        }
+    }
+
+    /// The maximum number of evictions that a disruption limit (such as a PDB) allows in a wave with this many eviction
+    /// rounds.
+    func maxEvictions(_ limit: Int, inRounds rounds: Int) -> Int {
+        perNodeLimits.isEmpty || !perNodeLimits.contains(limit) ? rounds * allowed[limit] : 1
+    }
+
+    /// How many pods of one node under this disruption limit may stay down for the node's whole maintenance.
+    func allowedOnNode(_ limit: Int) -> Int { max(allowed[limit], limits[limit].allowedOnNode) }
+
+    /// Calls `body` with each disruption limit (such as a PDB) that the pod's eviction counts against.
+    @inline(__always)
+    func forEachLimit(of pod: Int, _ body: (Int) -> Void) {
+        if firstLimit[pod] < 0 { return }
+        body(Int(firstLimit[pod]))
+        if extraLimits.isEmpty { return }
+        for limit in extraLimits[pod] ?? [] { body(limit) }
+    }
+
+    /// Records a pod that several PDBs select. If the user has accepted that with a waiver, the pod's eviction counts
+    /// against all of those PDBs.
+    private mutating func recordOverlap(_ index: Int, _ pod: Pod, _ budgets: [Int], _ waivers: ActiveWaivers) {
+        overlappingBudgets[index] = budgets
+        let subjects = budgets.map { limits[$0].subject } + pod.waiverSubjects
+        if !waivers.waives(.twoBudgets, subjects) { return }
+        firstLimit[index] = Int32(budgets[0])
+        extraLimits[index] = Array(budgets.dropFirst())
+    }
+
+    /// Adds Evenkeel's default disruption limit for each workload that has a pod without a PDB.
+    private mutating func addDefaults(
+        _ budget: CountOrPercent,
+        for unselected: [Int],
+        _ isLimited: [Bool],
+        in cluster: Cluster
+    ) -> [WorkloadID: Int] {
+        var unprotected: Set<WorkloadID> = []
+        for index in unselected where !cluster.pods[index].isFinished {
+            guard let id = cluster.pods[index].workload else { continue }
+            unprotected.insert(cluster.defaultBudgetOwner(of: id))
+        }
+        var members: [WorkloadID: [Int]] = [:]
+        for row in cluster.templateRanges {
+            guard isLimited[row.lowerBound], let workload = cluster.pods[row.lowerBound].workload else { continue }
+            let id = cluster.defaultBudgetOwner(of: workload)
+            let pods = row.filter { !cluster.pods[$0].isFinished }
+            if !pods.isEmpty, unprotected.contains(id) { members[id, default: []] += pods }
+        }
+        var result: [WorkloadID: Int] = [:]
+        for (id, pods) in members.sorted(by: { $0.key < $1.key }) {
+            for member in cluster.serviceGroups[id] ?? [id] { result[member] = limits.count }
+            limits.append(DisruptionLimit(budget, of: id, pods: pods, in: cluster))
+        }
+        return result
+    }
+}

@@ -1,0 +1,76 @@
+import ClusterModel
+
+/// How many nodes may be out of service at once, in total and in each group of nodes, such as a zone.
+struct UnavailableNodeLimits: Sendable {
+    var maxOut: Int
+    var oneZoneAtATime: Bool
+    /// The node groups that have their own limit on nodes out of service. Zones come first, then pools. Last come the
+    /// nodes of each service that a drain does not evict, such as a DaemonSet.
+    private(set) var groups: [(nodes: [Int], limit: Int)] = []
+    /// The groups of each node. Indexed by node.
+    private(set) var groupsOf: [[Int]]
+
+    init(_ policy: MaintenancePolicy, _ cluster: Cluster) {
+        maxOut = policy.nodesOut(of: cluster.nodes.count)
+        oneZoneAtATime = policy.oneZoneAtATime
+        groupsOf = Array(repeating: [], count: cluster.nodes.count)
+        if let perZone = policy.perZone {
+            let zones = Dictionary(grouping: cluster.nodes.indices) { cluster.nodes[$0].zone ?? "" }
+            for (_, nodes) in zones.sorted(by: { $0.key < $1.key }) { add(nodes, perZone) }
+        }
+        for pool in policy.pools {
+            add(cluster.nodes.indices.filter { pool.selector.matches(cluster.nodes[$0].labels) }, pool.maxOut)
+        }
+        for service in cluster.nodeBoundServices {
+            add(
+                cluster.nodes.indices.filter { service.nodes.contains(cluster.nodes[$0].name) },
+                .count(service.maxUnavailable)
+            )
+        }
+    }
+
+    private mutating func add(_ nodes: [Int], _ value: CountOrPercent) {
+        for node in nodes { groupsOf[node].append(groups.count) }
+        groups.append((nodes, MaintenancePolicy.limit(value, of: nodes.count)))
+    }
+}
+
+/// The nodes to drain in one pass, with their order and limits.
+struct NodesToDrain: Sendable {
+    /// The nodes with an API server, in drain order.
+    var servers: [Int]
+    /// The nodes with an etcd member but no API server.
+    var etcdNodes: [Int] = []
+    var workers: [Int]
+    var limits: UnavailableNodeLimits
+    /// True in an upgrade: all API server nodes must be done before any other node.
+    var controlPlaneFirst: Bool
+    /// The nodes that run the current leader of the controller manager or the scheduler. They are drained after the
+    /// other API server nodes.
+    var leaders: Set<Int> = []
+    /// The workers that run a database primary. They are drained last, if that needs no extra wave. The primary then
+    /// fails over to a pod that has already moved.
+    var primaryNodes: Set<Int> = []
+    /// How many workers are maintained and then observed before a larger wave begins.
+    var canary: Int?
+    /// True if the nodes return to service.
+    var returnsNodes = true
+
+    /// The control-plane nodes. Each gets its own wave.
+    var controlPlane: [Int] { servers + etcdNodes }
+    var nodes: [Int] { controlPlane + workers }
+
+    /// The maximum size of the next worker wave, and whether it is a canary (a small wave that is observed before the
+    /// others).
+    ///
+    /// PDBs or capacity may keep a canary wave smaller than the policy asks. The next wave is then a canary too, with
+    /// the remaining number of nodes.
+    func nextWave(after waves: [DraftWave]) -> (most: Int, isCanary: Bool) {
+        guard let canary else { return (limits.maxOut, false) }
+        let watched = waves.reduce(0) { $0 + ($1.isCanary ? $1.nodes.count : 0) }
+        guard let missing = CanaryPolicy.missing(of: canary, after: watched, maxOut: limits.maxOut) else {
+            return (limits.maxOut, false)
+        }
+        return (min(limits.maxOut, missing), true)
+    }
+}

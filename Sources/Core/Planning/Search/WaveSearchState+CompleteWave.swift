@@ -1,0 +1,94 @@
+extension WaveSearchState {
+    /// Completes the current wave: the pods move to their targets, and the nodes return empty.
+    mutating func finish(isControlPlane: Bool, isCanary: Bool = false) -> DraftWave {
+        placeWaitingPods()
+        var moves = wave.notRecreated.map { DraftWave.Move(pod: $0, from: nodeOfPod[$0], to: nodeOfPod[$0]) }
+        var waiting: [Int] = []
+        for pod in wave.notRecreated { nodeOfPod[pod] = -1 }
+        for node in wave.nodes {
+            podsOnNode[node] = []
+            limitUsage[node] = []
+        }
+        for pod in wave.pods {
+            let node = target[pod]
+            if node < 0 { continue }
+            moves.append(DraftWave.Move(pod: pod, from: nodeOfPod[pod], to: node))
+            if phase[node] == .out {
+                relations.countWaitingPod(pod, on: node, by: -1)
+                waiting.append(pod)
+            } else {
+                incomingPods[node] = []
+                limitUsage[node] = []
+            }
+            target[pod] = -1
+            nodeOfPod[pod] = node
+            podsOnNode[node].append(pod)
+        }
+        for node in Set(moves.map(\.to)) where phase[node] == .pending {
+            limitUsage[node] = countLimitUsage(podsOnNode[node])
+        }
+        for node in wave.nodes { returnNode(node) }
+        for pod in waiting {
+            free.subtract(indexed.requests, pod, from: nodeOfPod[pod])
+            relations.countPod(pod, on: nodeOfPod[pod], by: 1)
+        }
+        for node in wave.nodes { updateCapacityIndex(node) }
+        return makeDraftWave(moves, isControlPlane: isControlPlane, isCanary: isCanary)
+    }
+
+    /// Applies a wave of a candidate plan again, with exactly the same pod moves.
+    ///
+    /// The moves are not searched again, because a new search could choose other targets. The later waves were tested
+    /// only with the original targets.
+    ///
+    /// - Parameter inspect: Called while the wave's nodes are out of service.
+    mutating func replay(_ draft: DraftWave, _ inspect: (inout WaveSearchState) -> Void = { _ in }) {
+        begin(waveOf: draft.nodes, rounds: draft.rounds)
+        for move in draft.moves where indexed.evictionResult[move.pod] != .notRecreated {
+            assign(move.to, pod: move.pod)
+        }
+        inspect(&self)
+        _ = finish(isControlPlane: draft.isControlPlane, isCanary: draft.isCanary)
+    }
+
+    private mutating func returnNode(_ node: Int) {
+        phase[node] = task.returnsNodes ? .settled : .gone
+        if task.returnsNodes { stuck.returned.append(node) }
+        for column in 0..<free.width {
+            free[node, column] = indexed.capacity[node, column] - indexed.nodeBoundLoad[node, column]
+        }
+        for pod in indexed.initial.terminatingPods[node] where nodeOfPod[pod] == node {
+            relations.removeTerminated(pod, on: node)
+            nodeOfPod[pod] = -1
+        }
+        if task.returnsNodes { relations.countNode(node, remaining: indexed.initial.nodeBoundPods[node], by: 1) }
+    }
+
+    private mutating func makeDraftWave(_ moves: [DraftWave.Move], isControlPlane: Bool, isCanary: Bool) -> DraftWave {
+        let spending = wave.touchedLimits.sorted().map { (limit: $0, evictions: evictionsByLimit[$0]) }
+        for limit in wave.touchedLimits { evictionsByLimit[limit] = 0 }
+        for group in outOfGroup.indices { outOfGroup[group] = 0 }
+        let draft = DraftWave(
+            nodes: wave.nodes.sorted(),
+            rounds: wave.rounds,
+            moves: moves.sorted { ($0.from, $0.pod) < ($1.from, $1.pod) },
+            evictionsByLimit: spending,
+            waitingPodCount: moves.count { $0.from == $0.to && indexed.evictionResult[$0.pod] != .notRecreated },
+            isControlPlane: isControlPlane,
+            isCanary: isCanary,
+            primaryNodes: task.primaryNodes.isEmpty ? 0 : wave.nodes.count(where: task.primaryNodes.contains),
+            extraRounds: max(0, wave.rounds - (wave.nodes.map { initialRounds[$0] }.max() ?? 1))
+        )
+        wave = CurrentWave()
+        return draft
+    }
+
+    /// Cancels the current wave, and puts every pod back.
+    mutating func cancelWave() {
+        for pod in wave.pods { unassign(pod) }
+        for node in wave.nodes { putBack(node) }
+        for limit in wave.touchedLimits { evictionsByLimit[limit] = 0 }
+        for group in outOfGroup.indices { outOfGroup[group] = 0 }
+        wave = CurrentWave()
+    }
+}

@@ -1,0 +1,299 @@
+extension WaveSearchState {
+    /// Options for choosing a pod's target node.
+    struct PlacementOptions {
+        /// If true, only nodes from which the pod need not move again are used.
+        var settledOnly = false
+        /// If true, a pod may move to a node even if that node's later drain then needs an extra round of evictions.
+        var allowsExtraRounds = false
+        /// The amount of randomness in the order of pods and the choice of nodes. 0 means none.
+        var noise = 0.0
+        var seed: UInt64 = 0
+    }
+
+    /// An entry of the undo log: a pod and its previous target, or -1.
+    struct UndoEntry {
+        var pod: Int
+        var before: Int
+    }
+
+    /// The number of candidate nodes that are compared for each pod.
+    private static let maxCandidates = 16
+
+    /// Places all `pods`, largest first. Moves other pods of the wave if that helps.
+    ///
+    /// - Returns: A pod that could not be placed, or nil. If there is one, the caller must roll back.
+    mutating func place(_ pods: [Int], _ options: PlacementOptions, log: inout [UndoEntry]) -> Int? {
+        var remaining = sortedBySize(pods, options)
+        while true {
+            var deferred: [Int] = []
+            for pod in remaining where !placePod(pod, options, &log) {
+                // Fail now, unless the pod has pod affinity or may stay Pending until its own node is back. Such a pod
+                // is tried again after the other pods are placed.
+                if relations.ruleSet(of: pod).needs.isEmpty, !mayWaitForNode(pod) { return pod }
+                deferred.append(pod)
+            }
+            if deferred.isEmpty { return nil }
+            if deferred.count == remaining.count,
+                let first = deferred.firstIndex(where: { placeNearMatchingPods($0, options, &log) })
+            {
+                deferred.remove(at: first)
+            } else if deferred.count == remaining.count {
+                for pod in deferred where mayWaitForNode(pod) && mayReturn(pod) {
+                    log.append(UndoEntry(pod: pod, before: -1))
+                    assign(nodeOfPod[pod], pod: pod)
+                }
+                deferred.removeAll { target[$0] >= 0 }
+                if deferred.isEmpty { return nil }
+                if deferred.count == remaining.count { return deferred.first }
+            }
+            remaining = deferred
+        }
+    }
+
+    /// Finds a target for one pod. Staying Pending until its own node is back is the last choice. Any other node is
+    /// preferred, even if that causes an extra round of evictions.
+    private mutating func placePod(_ pod: Int, _ options: PlacementOptions, _ log: inout [UndoEntry]) -> Bool {
+        let options =
+            mayWaitForNode(pod)
+            ? PlacementOptions(allowsExtraRounds: true, noise: options.noise, seed: options.seed) : options
+        if let node = bestTarget(for: pod, options) {
+            if !lastTarget.isEmpty, phase[node] == .settled {
+                lastTarget[Int(indexed.equivalenceClass[pod])] = Int32(node)
+            }
+            log.append(UndoEntry(pod: pod, before: -1))
+            assign(node, pod: pod)
+            return true
+        }
+        return freeCapacity(for: pod, options, log: &log)
+    }
+
+    /// Places the pod in the topology domain of its old node. Pods that satisfy its affinity are evicted later, so they
+    /// still run in that domain.
+    private mutating func placeNearMatchingPods(
+        _ pod: Int,
+        _ options: PlacementOptions,
+        _ log: inout [UndoEntry]
+    ) -> Bool {
+        guard leavesBeforeMatchingPods(pod) else { return false }
+        let check = InterPodRuleCheck(
+            pod,
+            relations,
+            mayBeFirst: false,
+            loose: false,
+            relaxed: relaxed,
+            origin: nodeOfPod[pod]
+        )
+        guard let node = bestTarget(for: pod, options, check) else { return false }
+        log.append(UndoEntry(pod: pod, before: -1))
+        assign(node, pod: pod)
+        return true
+    }
+
+    mutating func rollBack(_ log: inout [UndoEntry], to mark: Int) {
+        while log.count > mark, let entry = log.popLast() { undo(entry) }
+    }
+
+    /// - Parameter after: Runs after the pods are removed from their new targets, and before their old targets are
+    ///   restored.
+    mutating func rollBack(_ log: [UndoEntry], after: (inout WaveSearchState) -> Void) {
+        for entry in log.reversed() where target[entry.pod] >= 0 { unassign(entry.pod) }
+        after(&self)
+        for entry in log where entry.before >= 0 && target[entry.pod] < 0 { assign(entry.before, pod: entry.pod) }
+    }
+
+    private mutating func undo(_ entry: UndoEntry) {
+        unassign(entry.pod)
+        if entry.before >= 0 { assign(entry.before, pod: entry.pod) }
+    }
+
+    /// The best target node for the pod. Among nodes that need no further drain, this is the one with the least
+    /// capacity left over. If none of those fits, it is the fitting node that is drained last.
+    func bestTarget(for pod: Int, _ options: PlacementOptions) -> Int? {
+        guard relations.hasNoRules(pod) else { return bestTargetWithRules(for: pod, options) }
+        return bestTarget(for: pod, options, nil)
+    }
+
+    /// The best target for a pod with inter-pod rules. Prefers a node that satisfies the pod's topology spread now.
+    /// Otherwise accepts a node where the spread may be satisfied once all pods of the wave are placed.
+    private func bestTargetWithRules(for pod: Int, _ options: PlacementOptions) -> Int? {
+        let mayBeFirst = wave.rounds == 1
+        let strict = InterPodRuleCheck(pod, relations, mayBeFirst: mayBeFirst, loose: false, relaxed: relaxed)
+        if let node = bestTarget(for: pod, options, strict) { return node }
+        if relations.ruleSet(of: pod).spreads.isEmpty || phase.count > 64 || mayWaitForNode(pod) { return nil }
+        let loose = InterPodRuleCheck(pod, relations, mayBeFirst: mayBeFirst, loose: true, relaxed: relaxed)
+        return bestTarget(for: pod, options, loose)
+    }
+
+    private func bestTarget(for pod: Int, _ options: PlacementOptions, _ check: InterPodRuleCheck?) -> Int? {
+        if let node = cachedTarget(for: pod, options), check?.allows(node, relations) ?? true { return node }
+        if let node = tightestFit(candidates(for: pod, in: settledCapacity, .settled, check), for: pod, options) {
+            return node
+        }
+        if options.settledOnly { return nil }
+        return drainedLast(candidates(for: pod, in: pendingCapacity, .pending, check), for: pod, options)
+    }
+
+    /// The node that was last chosen for a pod with the same requests and node requirements, if `pod` fits there too.
+    /// That node had the least capacity left over, and has even less now. So it is still the best choice.
+    private func cachedTarget(for pod: Int, _ options: PlacementOptions) -> Int? {
+        if lastTarget.isEmpty || options.noise > 0 || !relaxed.isEmpty { return nil }
+        let node = Int(lastTarget[Int(indexed.equivalenceClass[pod])])
+        return node >= 0 && phase[node] == .settled && hasCapacity(node, for: pod) ? node : nil
+    }
+
+    private func candidates(
+        for pod: Int,
+        in index: FreeCapacityIndex,
+        _ wanted: DrainPhase,
+        _ check: InterPodRuleCheck?
+    ) -> [Int] {
+        let allowed = relaxed.contains(.node) ? relaxedTargets(for: pod) : indexed.nodeFilters.nodes(for: pod)
+        var found: [Int] = []
+        found.reserveCapacity(Self.maxCandidates)
+        let (isRelaxed, isFew) = (!relaxed.isEmpty, allowed.count * 8 < phase.count)
+        if !index.isUsed || isRelaxed || isFew {
+            for node in allowed where phase[node] == wanted {
+                guard hasCapacity(node, for: pod) else { continue }
+                if let check, !check.allows(node, relations) { continue }
+                found.append(node)
+                if found.count == Self.maxCandidates { break }
+            }
+            return found
+        }
+        // Start the scan at the node that was last chosen for a pod with the same requirements. The nodes with lower
+        // indices are mostly full.
+        let isKnown = wanted == .settled && !lastTarget.isEmpty
+        let last = isKnown ? max(0, Int(lastTarget[Int(indexed.equivalenceClass[pod])])) : 0
+        let query = index.query(indexed.requests, pod)
+        for (from, to) in [(last, phase.count), (0, last)] {
+            var start = from
+            while found.count < Self.maxCandidates, let node = index.first(from: start, having: query), node < to {
+                start = node + 1
+                guard indexed.nodeFilters.admits(pod, on: node), indexed.respectsReservations(pod, on: node, in: free)
+                else {
+                    continue
+                }
+                if let check, !check.allows(node, relations) { continue }
+                found.append(node)
+            }
+        }
+        return found
+    }
+
+    /// The candidate nodes when the search ignores a pod's pinning. If the pod's requirements allow only its current
+    /// node, returns all schedulable nodes. Otherwise returns the nodes that the requirements allow.
+    private func relaxedTargets(for pod: Int) -> [Int] {
+        let allowed = indexed.nodeFilters.nodes(for: pod)
+        let isPinned = allowed.allSatisfy { $0 == nodeOfPod[pod] }
+        return isPinned ? indexed.isSchedulable.indices.filter { indexed.isSchedulable[$0] } : allowed
+    }
+
+    /// Written without `&&` and `||` for speed: their autoclosures capture `self`, which may copy the whole state.
+    private func hasCapacity(_ node: Int, for pod: Int) -> Bool {
+        if relaxed.contains(.capacity) { return true }
+        guard free.covers(indexed.requests, pod, at: node) else { return false }
+        return indexed.respectsReservations(pod, on: node, in: free)
+    }
+
+    private func tightestFit(_ nodes: [Int], for pod: Int, _ options: PlacementOptions) -> Int? {
+        var best: (node: Int, waste: Double)?
+        for node in nodes {
+            var waste = 0.0
+            for column in 0..<free.width {
+                waste += Double(free[node, column] - indexed.requests[pod, column]) * indexed.scale[column]
+            }
+            if options.noise > 0 { waste *= 1 + options.noise * Self.jitter(pod, node, options.seed) }
+            if best == nil || waste < best?.waste ?? 0 { best = (node, waste) }
+        }
+        return best?.node
+    }
+
+    private func drainedLast(_ nodes: [Int], for pod: Int, _ options: PlacementOptions) -> Int? {
+        var best: Int?
+        for node in nodes {
+            if let best, (drainPosition[node], node) <= (drainPosition[best], best) { continue }
+            if !options.allowsExtraRounds, wouldAddRound(node, with: pod) { continue }
+            best = node
+        }
+        return best
+    }
+
+    private func wouldAddRound(_ node: Int, with pod: Int) -> Bool {
+        let (ledger, needs, others) = (ledger, limitUsage[node], incomingPods[node])
+        var addsRound = false
+        ledger.forEachLimit(of: pod) { limit in
+            var evictions = 1
+            for need in needs where need.limit == limit { evictions += need.evictions }
+            for other in others { ledger.forEachLimit(of: other) { if $0 == limit { evictions += 1 } } }
+            if evictions > ledger.allowed[limit], !ledger.perNodeLimits.contains(limit) { addsRound = true }
+        }
+        return addsRound
+    }
+
+    /// Moves another pod of this wave to a different node so that `pod` fits.
+    private mutating func freeCapacity(for pod: Int, _ options: PlacementOptions, log: inout [UndoEntry]) -> Bool {
+        var tries = 0
+        for node in indexed.nodeFilters.nodes(for: pod) where phase[node] == .settled || phase[node] == .pending {
+            if incomingPods[node].isEmpty || options.settledOnly && phase[node] != .settled { continue }
+            if phase[node] == .pending, !options.allowsExtraRounds, wouldAddRound(node, with: pod) { continue }
+            for other in incomingPods[node] {
+                tries += 1
+                if tries > 64 { return false }
+                if swap(pod, for: other, on: node, options, &log) { return true }
+            }
+        }
+        return false
+    }
+
+    private mutating func swap(
+        _ pod: Int,
+        for other: Int,
+        on node: Int,
+        _ options: PlacementOptions,
+        _ log: inout [UndoEntry]
+    ) -> Bool {
+        unassign(other)
+        if hasCapacity(node, for: pod), isAllowed(pod, on: node) {
+            assign(node, pod: pod)
+            if let otherNode = bestTarget(for: other, options) {
+                assign(otherNode, pod: other)
+                log.append(UndoEntry(pod: other, before: node))
+                log.append(UndoEntry(pod: pod, before: -1))
+                return true
+            }
+            unassign(pod)
+        }
+        assign(node, pod: other)
+        return false
+    }
+
+    func isAllowed(_ pod: Int, on node: Int) -> Bool {
+        if relations.hasNoRules(pod) { return true }
+        // If the pod may stay Pending until its own node is back, check its topology spread now. Do not postpone the
+        // check to the end of the wave.
+        let check = InterPodRuleCheck(
+            pod,
+            relations,
+            mayBeFirst: wave.rounds == 1,
+            loose: !mayWaitForNode(pod),
+            relaxed: relaxed
+        )
+        return check.allows(node, relations)
+    }
+
+    private func sortedBySize(_ pods: [Int], _ options: PlacementOptions) -> [Int] {
+        // A closure over `self` would copy the whole state for each comparison.
+        let size = indexed.size
+        if options.noise == 0 { return pods.sorted { (size[$1], $0) < (size[$0], $1) } }
+        let keyed = pods.map { (pod: $0, size: size[$0] * (1 + options.noise * Self.jitter($0, -1, options.seed))) }
+        return keyed.sorted { ($1.size, $0.pod) < ($0.size, $1.pod) }.map(\.pod)
+    }
+
+    /// A deterministic pseudo-random number from -1 to 1.
+    private static func jitter(_ pod: Int, _ node: Int, _ seed: UInt64) -> Double {
+        var generator = SeededRandomGenerator(
+            seed: seed ^ UInt64(pod + 1) &* 0x9E37_79B9 ^ UInt64(node + 2) &* 0x85EB_CA6B_C2B2
+        )
+        return 2 * generator.fraction() - 1
+    }
+}

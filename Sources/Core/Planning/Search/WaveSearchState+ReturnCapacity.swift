@@ -1,0 +1,37 @@
+import ClusterModel
+
+/// Checks the capacity for pods that stay Pending until their own node is back. The scheduler may put any of these pods
+/// on the first node that returns, even pods from other nodes.
+extension WaveSearchState {
+    /// Whether every pod that stays Pending during the wave finds room in the end, in whichever order the drained nodes
+    /// return.
+    func keepsCapacityForReturns(of pods: [Int]) -> Bool {
+        // A closure over `self` would copy the whole state for each pod.
+        let (indexed, nodeOf, targetOf) = (self.indexed, self.nodeOfPod, self.target)
+        let waiting = pods.filter { targetOf[$0] == nodeOf[$0] }
+        let homes = Set(waiting.map { nodeOf[$0] })
+        if homes.count < 2 { return true }
+        return homes.allSatisfy { node in
+            let competitors = indexed.pods(among: waiting, takenBackBy: node)
+            return indexed.fitsWhenEmpty(node, competitors)
+                || indexed.areInterchangeable(competitors, on: Set(competitors.map { nodeOf[$0] }))
+        }
+    }
+}
+
+extension IndexedCluster {
+    /// Whether the pods have equal requests, and each pod may run on each of these nodes. If so, the pods can swap
+    /// nodes, and every pod finds room.
+    fileprivate func areInterchangeable(_ pods: [Int], on nodes: Set<Int>) -> Bool {
+        pods.allSatisfy { pod in resources.indices.allSatisfy { requests[pod, $0] == requests[pods[0], $0] } }
+            && nodes.allSatisfy { self.pods(among: pods, takenBackBy: $0).count == pods.count }
+    }
+
+    /// The pods that the node accepts after its maintenance. If the node is schedulable now and has no temporary
+    /// taints, the precomputed filter results are used.
+    fileprivate func pods(among pods: [Int], takenBackBy node: Int) -> [Int] {
+        let isAsNow = isSchedulable[node] && !cluster.nodes[node].taints.contains(where: \.reflectsNodeState)
+        if isAsNow { return pods.filter { nodeFilters.admits($0, on: node) } }
+        return pods.filter { nodeFilters.admits($0, onReturnOf: cluster.nodes[node]) }
+    }
+}

@@ -1,0 +1,106 @@
+import ClusterModel
+
+/// Simulates the drain of a single node. The state is unchanged afterwards.
+extension WaveSearchState {
+    /// Whether the node could be drained if these rules were ignored.
+    mutating func canDrain(_ node: Int, ignoring rules: PlacementRules) -> Bool {
+        let before = phase[node]
+        setPhase(node, to: .pending)
+        relaxed = rules
+        let isFree = join(node, PlacementOptions(allowsExtraRounds: true))
+        if isFree { cancelWave() }
+        relaxed = []
+        setPhase(node, to: before)
+        return isFree
+    }
+
+    private mutating func setPhase(_ node: Int, to phase: DrainPhase) {
+        if self.phase[node] == phase { return }
+        settledCapacity.remove(node)
+        pendingCapacity.remove(node)
+        self.phase[node] = phase
+        limitUsage[node] = phase == .pending ? countLimitUsage(podsOnNode[node]) : []
+        updateCapacityIndex(node)
+    }
+
+    /// The pods of `node` that fit on no other node. Staying Pending until `node` is back does not count as a solution.
+    /// Pods without a controller are ignored.
+    mutating func unschedulablePods(of node: Int, ignoring rules: PlacementRules = []) -> [Int] {
+        violatedRules(for: node, ignoring: rules).keys.sorted()
+    }
+
+    /// The unschedulable pods of `node`, each with the rules that it violates on its best candidate node.
+    mutating func violatedRules(for node: Int, ignoring rules: PlacementRules = []) -> [Int: PlacementRules] {
+        let before = (phase: phase[node], podsWaitingForNode: podsWaitingForNode)
+        podsWaitingForNode = []
+        setPhase(node, to: .pending)
+        relaxed = rules
+        takeOut(node)
+        wave.rounds = rules.contains(.rounds) ? 1 : rounds(of: node)
+        var log: [UndoEntry] = []
+        let broken = placePods(of: node, &log)
+        rollBack(log) { $0.putBack(node) }
+        wave = CurrentWave()
+        relaxed = []
+        setPhase(node, to: before.phase)
+        podsWaitingForNode = before.podsWaitingForNode
+        return broken
+    }
+
+    private mutating func placePods(of node: Int, _ log: inout [UndoEntry]) -> [Int: PlacementRules] {
+        let pods = podsOnNode[node].filter {
+            indexed.evictionResult[$0] != .notRecreated && indexed.cluster.pods[$0].owner != nil
+        }
+        var left = pods.sorted { (indexed.size[$1], $0) < (indexed.size[$0], $1) }
+        var count = Int.max
+        while left.count < count {
+            count = left.count
+            var failed: [Int] = []
+            for pod in left where place([pod], PlacementOptions(allowsExtraRounds: true), log: &log) != nil {
+                failed.append(pod)
+            }
+            left = failed
+        }
+        var broken: [Int: PlacementRules] = [:]
+        for pod in left { broken[pod] = fewestViolations(for: pod) }
+        // Check the rules that depend on the whole wave.
+        while let odd = pods.first(where: { target[$0] >= 0 && !relaxed.contains(.spread) && !satisfiesSpread($0) }) {
+            unassign(odd)
+            broken[odd] = .spread
+        }
+        if !relaxed.contains(.affinity), !satisfiesAffinity(pods) {
+            for pod in pods where target[pod] >= 0 && !relations.ruleSet(of: pod).needs.isEmpty {
+                broken[pod] = .affinity
+            }
+        }
+        return broken
+    }
+
+    /// The rules that an unplaced pod violates on the node where it violates the fewest rules.
+    private func fewestViolations(for pod: Int) -> PlacementRules {
+        let check = InterPodRuleCheck(pod, relations, mayBeFirst: wave.rounds == 1, loose: false, relaxed: relaxed)
+        let nodes = indexed.nodeFilters.nodes(for: pod).filter { phase[$0] == .settled || phase[$0] == .pending }
+        let broken = nodes.map { node in
+            let hasFreeCapacity =
+                free.covers(indexed.requests, pod, at: node) && indexed.respectsReservations(pod, on: node, in: free)
+            return check.violations(on: node, relations).union(hasFreeCapacity ? [] : .capacity)
+        }
+        return broken.min { ($0.count, $0.rank) < ($1.count, $1.rank) } ?? .node
+    }
+
+    /// A pod in the domain of `node` that conflicts with `pod`, together with its node.
+    func conflictingPod(of pod: Int, near node: Int, leaving: Int) -> (pod: Int, node: Int)? {
+        let rules = indexed.relations
+        for counter in relations.ruleSet(of: pod).avoids {
+            let countIndex = rules.countIndex(counter, node)
+            if countIndex < 0 { continue }
+            for other in nodeOfPod.indices where other != pod && nodeOfPod[other] >= 0 && nodeOfPod[other] != leaving {
+                let isNear = rules.countIndex(counter, nodeOfPod[other]) == countIndex
+                if isNear, relations.ruleSet(of: other).increments.contains(counter) {
+                    return (other, nodeOfPod[other])
+                }
+            }
+        }
+        return nil
+    }
+}

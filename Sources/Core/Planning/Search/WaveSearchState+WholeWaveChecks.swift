@@ -1,0 +1,171 @@
+extension WaveSearchState {
+    /// Checks the rules that depend on all placements of the wave. These are topology spread, pod affinity, and the
+    /// rules for pods that stay Pending until their own node is back.
+    func passesWholeWaveChecks(with joining: [Int]) -> Bool {
+        if !podsWaitingForNode.isEmpty, !budgetsAllowWaiting(among: wave.pods + joining) { return false }
+        if indexed.hasWaivedWaits, !allowsOtherEvictions(wave.pods + joining) { return false }
+        if !podsWaitingForNode.isEmpty || indexed.hasWaivedWaits, !keepsCapacityForReturns(of: wave.pods + joining) {
+            return false
+        }
+        if !wave.needsWholeWaveCheck { return true }
+        if !podsWaitingForNode.isEmpty || indexed.hasWaivedWaits, !satisfiesRules(onReturnOf: wave.pods + joining) {
+            return false
+        }
+        let judged = (wave.pods + joining).filter(relations.needsWholeWaveCheck)
+        if !relaxed.contains(.rounds), !sharedVolumesCanMove(judged) { return false }
+        if !relaxed.contains(.spread) {
+            let counts = countsBeforeLast(of: wave.pods + joining)
+            for pod in judged where !satisfiesSpread(pod, counts) { return false }
+        }
+        return relaxed.contains(.affinity) || satisfiesAffinity(judged)
+    }
+
+    /// Whether the disruption limits allow evicting all pods that share a `ReadWriteOnce` volume at once. That is
+    /// needed, because the volume stays attached to the old node while any of the pods runs there.
+    private func sharedVolumesCanMove(_ pods: [Int]) -> Bool {
+        var sharing: [Int: [Int: Int]] = [:]
+        for pod in pods where target[pod] != nodeOfPod[pod] {
+            for counter in relations.ruleSet(of: pod).sharedVolumes {
+                ledger.forEachLimit(of: pod) { sharing[counter, default: [:]][$0, default: 0] += 1 }
+            }
+        }
+        return sharing.values.joined().allSatisfy { limit, pods in
+            pods <= max(1, ledger.allowed[limit]) || ledger.perNodeLimits.contains(limit)
+        }
+    }
+
+    /// The inter-pod rule counters just before the wave's last evictions. At that moment, the pods that are evicted
+    /// last still run on their old nodes.
+    private func countsBeforeLast(of pods: [Int]) -> InterPodRuleCounts {
+        var counts = relations
+        if podsWaitingForNode.isEmpty { return counts }
+        for pod in pods
+        where target[pod] == nodeOfPod[pod] && podsWaitingForNode.contains(pod) && isLastEviction(pod, among: pods) {
+            counts.countLastEviction(pod, on: nodeOfPod[pod])
+        }
+        return counts
+    }
+
+    func satisfiesSpread(_ pod: Int) -> Bool { satisfiesSpread(pod, relations) }
+
+    private func satisfiesSpread(_ pod: Int, _ counts: InterPodRuleCounts) -> Bool {
+        let node = target[pod]
+        if node < 0 || phase[node] == .out { return true }
+        return counts.satisfiesSpread(pod, on: node)
+    }
+
+    /// Whether the pods can start in some order in which each one's affinity is satisfied.
+    func satisfiesAffinity(_ pods: [Int]) -> Bool {
+        let open = pods.filter { pod in
+            let node = target[pod]
+            return node >= 0 && phase[node] != .out && !relations.ruleSet(of: pod).needs.isEmpty
+        }
+        if open.isEmpty { return true }
+        var trial = relations
+        for pod in open { trial.countForAffinity(pod, on: target[pod], by: -1) }
+        for kept in keptDomains(by: open) { trial.keepOne(of: kept.tally, at: kept.place) }
+        return trial.canStartInSomeOrder(open.map { ($0, target[$0]) }, mayBeFirst: wave.rounds == 1)
+    }
+
+    /// Checks the pods that stay Pending until their own node is back. True if their pod affinity and topology spread
+    /// are satisfied on their own nodes, once all drained nodes have returned.
+    private func satisfiesRules(onReturnOf pods: [Int]) -> Bool {
+        let waiting = pods.filter { target[$0] == nodeOfPod[$0] }
+        if !waiting.contains(where: relations.needsWholeWaveCheck) { return true }
+        var back = relations
+        for node in phase.indices where phase[node] == .out {
+            back.countNode(node, remaining: indexed.initial.nodeBoundPods[node], by: 1)
+        }
+        for pod in waiting {
+            back.countWaitingPod(pod, on: nodeOfPod[pod], by: -1)
+            back.countPod(pod, on: nodeOfPod[pod], by: 1)
+        }
+        return back.rulesAgainstReturn(of: waiting.map { ($0, nodeOfPod[$0]) }).subtracting(relaxed).isEmpty
+            && (relaxed.contains(.affinity) || !blocksReturn(of: waiting, back))
+    }
+
+    /// Whether a Pending pod could start on another node, and so break the affinity of a second Pending pod. For
+    /// example, pod B must return to its own node and needs pod A there. The scheduler places A as soon as any node
+    /// fits, and B can then never start.
+    ///
+    /// - Parameter back: The inter-pod rule counters with all Pending pods on their own nodes again.
+    private func blocksReturn(of waiting: [Int], _ back: InterPodRuleCounts) -> Bool {
+        let seeking = waiting.filter { !relations.ruleSet(of: $0).needs.isEmpty }
+        if seeking.isEmpty { return false }
+        return waiting.contains { pod in
+            if relations.ruleSet(of: pod).satisfies.isEmpty { return false }
+            let others = seeking.filter { $0 != pod }.map { ($0, nodeOfPod[$0]) }
+            let check = InterPodRuleCheck(pod, relations, mayBeFirst: true, loose: false, relaxed: relaxed)
+            return feasibleNodes(for: pod).contains { node in
+                guard check.allows(node, relations) else { return false }
+                var counts = back
+                counts.countPod(pod, on: nodeOfPod[pod], by: -1)
+                counts.countPod(pod, on: node, by: 1)
+                return counts.rulesAgainstReturn(of: others).contains(.affinity)
+            }
+        }
+    }
+}
+
+extension InterPodRuleCounts {
+    /// Whether the pods can start on these nodes in some order in which each pod's affinity is satisfied.
+    ///
+    /// - Parameter mayBeFirst: Whether a pod with affinity to itself may start while no other pod matches, as the
+    ///   scheduler allows.
+    func canStartInSomeOrder(_ pods: [(pod: Int, node: Int)], mayBeFirst: Bool) -> Bool {
+        var (counts, open) = (self, pods)
+        while !open.isEmpty {
+            let before = open.count
+            open.removeAll { pod, node in
+                guard counts.satisfiesAffinity(pod, on: node) else { return false }
+                counts.countForAffinity(pod, on: node, by: 1)
+                return true
+            }
+            if open.count < before { continue }
+            guard mayBeFirst, let first = open.firstIndex(where: { counts.mayBeFirst($0.pod, on: $0.node) }) else {
+                return false
+            }
+            let next = open.remove(at: first)
+            counts.countForAffinity(next.pod, on: next.node, by: 1)
+        }
+        return true
+    }
+
+    /// The rules that would keep the pods from starting on their own nodes again, after all of them were down together.
+    /// The counters must already include each pod on its own node.
+    func rulesAgainstReturn(of pods: [(pod: Int, node: Int)]) -> PlacementRules {
+        var rules: PlacementRules = []
+        if !pods.allSatisfy({ satisfiesSpread($0.pod, on: $0.node) }) { rules.insert(.spread) }
+        let seeking = pods.filter { !ruleSet(of: $0.pod).needs.isEmpty }
+        if seeking.isEmpty { return rules }
+        var counts = self
+        for (pod, node) in seeking { counts.countForAffinity(pod, on: node, by: -1) }
+        if !counts.canStartInSomeOrder(seeking, mayBeFirst: true) { rules.insert(.affinity) }
+        return rules
+    }
+
+    /// Whether the pod satisfies the `maxSkew` of all its topology spread constraints on `node`. The counters must
+    /// already include the pod on that node.
+    func satisfiesSpread(_ pod: Int, on node: Int) -> Bool {
+        if hasNoRules(pod) { return true }
+        for spread in ruleSet(of: pod).spreads {
+            if count(spread.counter, at: node) - minCount(spread) > Int32(spread.maxSkew) { return false }
+        }
+        return true
+    }
+
+    func satisfiesAffinity(_ pod: Int, on node: Int) -> Bool {
+        ruleSet(of: pod).needs.allSatisfy { count($0, at: node) > 0 }
+    }
+
+    /// Whether the scheduler lets the pod start although its affinity is unmet. It does so if no pod matches the
+    /// affinity terms yet, and the pod matches its own terms.
+    func mayBeFirst(_ pod: Int) -> Bool {
+        let kind = ruleSet(of: pod)
+        return kind.matchesOwnAffinity && kind.needs.allSatisfy { totals[$0] == 0 }
+    }
+
+    func mayBeFirst(_ pod: Int, on node: Int) -> Bool {
+        mayBeFirst(pod) && ruleSet(of: pod).needs.allSatisfy { hasDomain($0, node) }
+    }
+}

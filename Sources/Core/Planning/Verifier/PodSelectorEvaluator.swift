@@ -1,0 +1,93 @@
+import ClusterModel
+
+/// Evaluates many pod selectors in one pass. Each distinct selector is evaluated once, and only against likely pods.
+struct PodSelectorEvaluator {
+    private struct LabelPair: Hashable {
+        var label: String
+        var value: String
+    }
+
+    private var numbers: [PodAffinityTerm: Int] = [:]
+    private var queries: [PodAffinityTerm] = []
+    /// The unfinished pods that each query selects. Indexed by query.
+    private(set) var pods: [[Int]] = []
+    private var domainsOfKey: [String: TopologyDomainIndex] = [:]
+
+    /// The domains of a topology key.
+    mutating func domains(_ key: String, of nodes: [Node]) -> TopologyDomainIndex {
+        if let known = domainsOfKey[key] { return known }
+        let domains = TopologyDomainIndex(key, of: nodes)
+        domainsOfKey[key] = domains
+        return domains
+    }
+
+    /// Registers a query, and returns its index. `pods` has the result after `fill(from:)`.
+    mutating func register(_ term: PodAffinityTerm) -> Int {
+        var query = term
+        query.topologyKey = ""
+        if let number = numbers[query] { return number }
+        numbers[query] = queries.count
+        queries.append(query)
+        return queries.count - 1
+    }
+
+    mutating func fill(from cluster: Cluster) {
+        pods = Array(repeating: [], count: queries.count)
+        if queries.isEmpty { return }
+        let (byPair, general) = index()
+        var memo = SelectorMatchCache()
+        let selecting = cluster.mapByTemplate { pod in
+            memo.selecting(pod) { pod in
+                var candidates = general
+                for (label, value) in pod.labels {
+                    if let more = byPair[LabelPair(label: label, value: value)] { candidates += more }
+                }
+                return candidates.filter { queries[$0].selects(pod, namespaces: cluster.namespaces) }
+            }
+        }
+        for (index, questions) in selecting.enumerated() where !questions.isEmpty && !cluster.pods[index].isFinished {
+            for query in questions { pods[query].append(index) }
+        }
+    }
+
+    /// Indexes the queries by one required label. Queries without such a label are listed separately.
+    private func index() -> (byPair: [LabelPair: [Int]], general: [Int]) {
+        var byPair: [LabelPair: [Int]] = [:]
+        var general: [Int] = []
+        for (number, query) in queries.enumerated() {
+            let selector = query.selector
+            if let label = selector?.matchLabels.min(by: { $0.key < $1.key }) {
+                byPair[LabelPair(label: label.key, value: label.value), default: []].append(number)
+            } else if let choice = selector?.matchExpressions.first(where: { $0.operator == .in }) {
+                for value in Set(choice.values) {
+                    byPair[LabelPair(label: choice.key, value: value), default: []].append(number)
+                }
+            } else if selector != nil {
+                general.append(number)
+            }
+        }
+        return (byPair, general)
+    }
+}
+
+/// Numbers the values of a topology label, and maps each node to its value.
+struct TopologyDomainIndex: Sendable {
+    /// The number of each node's value. Nil if the node lacks the label.
+    private(set) var ofNode: [Int?] = []
+    private(set) var values: [String] = []
+
+    init(_ key: String, of nodes: [Node]) {
+        var numbers: [String: Int] = [:]
+        for node in nodes {
+            guard let value = node.labels[key] else {
+                ofNode.append(nil)
+                continue
+            }
+            if numbers[value] == nil {
+                numbers[value] = values.count
+                values.append(value)
+            }
+            ofNode.append(numbers[value])
+        }
+    }
+}

@@ -1,0 +1,227 @@
+import ClusterModel
+import Planning
+
+/// Counts how many pods may be evicted right now, so that no disruption limit is exceeded and few evictions are
+/// refused.
+///
+/// The API server enforces PDBs, but two other limits are enforced only by this type. One is the limit that Evenkeel
+/// applies to workloads without a PDB. The other is one pod at a time for a PDB that the user has allowed Evenkeel to
+/// bypass.
+struct AllowedEvictionTracker {
+    enum EvictionDecision: Hashable {
+        case mayBeEvicted
+        /// No pod of the PDB is missing, but the PDB still allows no disruption. Only a Kubernetes operator can relax
+        /// the PDB or move the pod. Some operators do so when they see an eviction request, so Evenkeel may send one.
+        case mayAskOperator
+        /// The pod may be deleted in spite of its PDBs, because the user has allowed that with a waiver (an accepted
+        /// finding). `isRefused` is true if the API server will never allow an eviction of the pod.
+        case mayBeDeleted(waiver: String, isRefused: Bool)
+        /// The user allows deleting the pods of this PDB, but only one at a time. Another pod of the PDB is removed
+        /// first.
+        case mustWaitForOtherPod
+        case mustStay
+
+        /// True if the PDBs do not allow this pod's eviction, and waiting alone will not change that.
+        var isBlocked: Bool { self != .mayBeEvicted && self != .mustStay }
+    }
+
+    private let cluster: LiveCluster
+    private let defaultBudget: CountOrPercent?
+    private let waivers: [Waiver]
+    /// The number of healthy pods of each workload when the wave began.
+    private let healthyBefore: [WorkloadID: Int]
+    /// For each cordoned node and each workload: the number of pods that fit on no other node. These pods stay Pending
+    /// until the cordoned node is back.
+    private let waiting: [String: [WorkloadID: Int]]
+    /// The evicted pods that the watched cluster state does not show as terminating yet, for each PDB or workload.
+    /// `staying` counts all these pods, and `healthy` counts those that still appear healthy.
+    private var leaving: [DisruptionLimitKey: (staying: Int, healthy: Int)] = [:]
+    private var disruptionsLeft: [DisruptionLimitKey: Int] = [:]
+    /// The PDBs that are being bypassed in the current round of evictions, with the user's permission. One pod of each
+    /// PDB is already being deleted, so no second pod may be deleted.
+    private var exceededBudgets: Set<BudgetID> = []
+
+    private enum DisruptionLimitKey: Hashable {
+        case budget(BudgetID)
+        case workload(WorkloadID)
+    }
+
+    private static let budgetRules: Set<Finding.Rule> = [
+        .impossibleBudget, .exhaustedBudget, .unhealthyPods, .uncountedBudget,
+    ]
+
+    /// - Parameters:
+    ///   - waivers: the findings that the user has accepted, without expired ones.
+    ///   - healthyBefore: the number of healthy pods of each workload when the wave began.
+    ///   - leaving: the pods that are being evicted, by UID. The cluster may still show these pods as healthy.
+    ///   - waiting: by cordoned node and workload, the number of pods that stay Pending until that node is back.
+    init(
+        _ cluster: LiveCluster,
+        defaultBudget: CountOrPercent?,
+        waivers: [Waiver] = [],
+        healthyBefore: [WorkloadID: Int],
+        leaving: [String: PodID],
+        waiting: [String: [WorkloadID: Int]] = [:]
+    ) {
+        self.cluster = cluster
+        self.healthyBefore = healthyBefore
+        self.defaultBudget = defaultBudget
+        self.waivers = waivers
+        self.waiting = waiting
+        for (uid, id) in leaving {
+            guard let pod = cluster.pod(id), pod.uid == uid, !pod.terminating, !pod.isFinished else { continue }
+            let accounts =
+                cluster.budgets(of: pod).map { DisruptionLimitKey.budget($0.id) }
+                + (pod.workload.map { [limitKey(of: $0)] } ?? [])
+            for account in accounts {
+                self.leaving[account, default: (0, 0)].staying += 1
+                if pod.isHealthy { self.leaving[account, default: (0, 0)].healthy += 1 }
+            }
+        }
+    }
+
+    /// Decides whether the pod may be evicted now. If so, subtracts one from the disruptions that the pod's PDBs or its
+    /// workload still allow.
+    mutating func reserveEviction(of pod: Pod) -> EvictionDecision {
+        guard pod.phase == .running else { return .mayBeEvicted }
+        let budgets = cluster.budgets(of: pod)
+        if budgets.isEmpty { return reserveFromDefaultBudget(for: pod) }
+        if !pod.ready, budgets.allSatisfy({ count(under: $0).allowsEvictingUnready(under: $0) }) {
+            return permission(for: pod, under: budgets)
+        }
+        for budget in budgets {
+            let account = DisruptionLimitKey.budget(budget.id)
+            if disruptionsLeft[account] == nil {
+                disruptionsLeft[account] = min(
+                    count(under: budget).allowed(by: budget),
+                    maxEvictions(forWorkloadOf: pod)
+                )
+            }
+            if disruptionsLeft[account, default: 0] <= 0 { return decideForExhaustedBudgets(pod, budgets) }
+        }
+        for budget in budgets { disruptionsLeft[.budget(budget.id), default: 0] -= 1 }
+        return permission(for: pod, under: budgets)
+    }
+
+    /// Decides between eviction and deletion for a pod that may leave. The API server always refuses to evict a pod
+    /// with several PDBs (HTTP 500). Such a pod is deleted instead, if the user has allowed that with a waiver (an
+    /// accepted finding).
+    private func permission(for pod: Pod, under budgets: [DisruptionBudget]) -> EvictionDecision {
+        guard budgets.count > 1 else { return .mayBeEvicted }
+        let subjects = pod.waiverSubjects + budgets.map { "\($0.id)" }
+        guard let waiver = waiver(of: [.twoBudgets], subjects) else { return .mayBeEvicted }
+        return .mayBeDeleted(waiver: waiver, isRefused: true)
+    }
+
+    /// Decides what happens to a pod whose PDBs allow no disruption. If the user has allowed bypassing a PDB, its pods
+    /// are deleted one at a time. The next pod is deleted only when the PDB has all its expected pods again.
+    private mutating func decideForExhaustedBudgets(_ pod: Pod, _ budgets: [DisruptionBudget]) -> EvictionDecision {
+        var reasons: [String] = []
+        for budget in budgets where disruptionsLeft[.budget(budget.id)] ?? count(under: budget).allowed(by: budget) <= 0
+        {
+            if exceededBudgets.contains(budget.id) { return .mustWaitForOtherPod }
+            guard hasAllPods(budget) else { return .mustStay }
+            guard let waiver = waiver(of: Self.budgetRules, ["\(budget.id)"]) else {
+                return budgets.count == 1 && requiresAllPods(budget) ? .mayAskOperator : .mustStay
+            }
+            reasons.append(waiver)
+        }
+        if budgets.count > 1, permission(for: pod, under: budgets) == .mayBeEvicted { return .mustStay }
+        exceededBudgets.formUnion(budgets.map(\.id))
+        return reasons.first.map { .mayBeDeleted(waiver: $0, isRefused: budgets.count > 1) } ?? .mustStay
+    }
+
+    private func hasAllPods(_ budget: DisruptionBudget) -> Bool {
+        cluster.surplus(under: budget) >= leaving[.budget(budget.id)]?.staying ?? 0
+    }
+
+    /// True if the PDB requires every existing pod to be healthy, and the PDB's status is up to date. Such a PDB will
+    /// not allow a disruption, however long the run waits.
+    private func requiresAllPods(_ budget: DisruptionBudget) -> Bool {
+        count(under: budget).spare(under: budget.rule) <= 0 && budget.status?.isCurrent != false
+    }
+
+    private func waiver(of rules: Set<Finding.Rule>, _ subjects: [String]) -> String? {
+        waivers.first { rules.contains($0.rule) && subjects.contains($0.subject) }.map {
+            "\($0.rule.rawValue) of \($0.subject) is waived: \($0.reason)"
+        }
+    }
+
+    private mutating func reserveFromDefaultBudget(for pod: Pod) -> EvictionDecision {
+        guard let defaultBudget, pod.ready, pod.mayBeReplica, let id = pod.workload else {
+            return .mayBeEvicted
+        }
+        let account = limitKey(of: id)
+        if disruptionsLeft[account] == nil {
+            var count = cluster.defaultBudgetReplicas(of: id)
+            count.healthy += podsWaitingForNode(of: id, on: pod.node) - (leaving[account]?.healthy ?? 0)
+            let allowed = cluster.allowed(
+                count,
+                of: id,
+                byDefault: defaultBudget,
+                before: healthyBefore[id, default: 0]
+            )
+            disruptionsLeft[account] = allowed <= 0 && mayExceed(account, count.healthy) ? 1 : allowed
+        }
+        guard disruptionsLeft[account, default: 0] > 0 else { return .mustStay }
+        disruptionsLeft[account, default: 0] -= 1
+        return .mayBeEvicted
+    }
+
+    private func limitKey(of workload: WorkloadID) -> DisruptionLimitKey {
+        .workload(cluster.snapshot.defaultBudgetOwner(of: workload))
+    }
+
+    /// True if one pod may exceed the disruption limit that Evenkeel applies to workloads without a PDB. The user must
+    /// have allowed this with a waiver (an accepted finding). Also, as many pods must be healthy as when the wave
+    /// began, so pods leave one at a time.
+    private func mayExceed(_ account: DisruptionLimitKey, _ healthy: Int) -> Bool {
+        guard case .workload(let id) = account, waiver(of: Self.budgetRules, ["\(id.namespace)/\(id.name)"]) != nil
+        else {
+            return false
+        }
+        let members = cluster.snapshot.serviceGroups[id] ?? [id]
+        let totalBefore = members.compactMap { healthyBefore[$0] }.reduce(0, +)
+        // Some workloads consist of groups, each with a leader pod and worker pods. For such a workload, `healthy`
+        // counts groups, but `totalBefore` counts pods. So compare `totalBefore` with the number of healthy pods
+        // instead.
+        let isGrouped = cluster.snapshot.groupLeaders.contains(id)
+        let healthyPods = members.compactMap { cluster.healthyPods[$0] }.reduce(-(leaving[account]?.healthy ?? 0), +)
+        return totalBefore > 0 && (isGrouped ? healthyPods : healthy) >= totalBefore
+    }
+
+    /// Counts the workload's evicted pods that stay Pending until `node` is back. The caller counts these pods as
+    /// healthy. Otherwise they would block the rest of the drain, and the node would never come back.
+    ///
+    /// Returns 0 if only one of several pods of the workload has to wait. That pod is evicted last, so it blocks no
+    /// other eviction.
+    private func podsWaitingForNode(of workload: WorkloadID, on node: String?) -> Int {
+        guard let node, let waiting = waiting[node],
+            !cluster.snapshot.groupLeaders.contains(cluster.snapshot.defaultBudgetOwner(of: workload))
+        else { return 0 }
+        return (cluster.snapshot.serviceGroups[workload] ?? [workload]).reduce(0) { sum, member in
+            let (count, before) = (waiting[member, default: 0], healthyBefore[member, default: 0])
+            let missing = max(0, before - cluster.healthyPods[member, default: 0])
+            return count > 1 || before == 1 ? sum + min(count, missing) : sum
+        }
+    }
+
+    /// Returns how many pods of the workload may be evicted now. Some workloads must keep healthy pods: a majority for
+    /// a quorum, or one pod for a webhook. One eviction is always allowed if as many pods are healthy as when the wave
+    /// began.
+    private func maxEvictions(forWorkloadOf pod: Pod) -> Int {
+        let kept = cluster.snapshot.podsToKeep(besides: pod)
+        guard kept > 0, let id = pod.workload else { return .max }
+        let away = leaving[limitKey(of: id)]?.healthy ?? 0
+        let healthy = cluster.healthyPods[id, default: 0] - away + podsWaitingForNode(of: id, on: pod.node)
+        return max(healthy - kept, healthy >= healthyBefore[id, default: 0] ? 1 : 0)
+    }
+
+    /// Counts the pods that the PDB selects. Pods that are being evicted do not count as healthy, even if the cluster
+    /// still shows them as healthy.
+    private func count(under budget: DisruptionBudget) -> ReplicaCount {
+        var count = cluster.count(under: budget)
+        count.healthy -= leaving[.budget(budget.id)]?.healthy ?? 0
+        return count
+    }
+}

@@ -1,0 +1,97 @@
+package import ClusterModel
+
+/// The reason why a run skips a node, as a code and a text. The run's logic uses only the code. The text is for users,
+/// and may quote a message from a webhook or from the node.
+package struct NodeSkipReason: Hashable, Sendable {
+    package var code: SkipReasonCode
+    package var text: String
+
+    package static let gone = NodeSkipReason(code: .gone, text: "is no longer in the cluster")
+
+    package static let notNeeded = NodeSkipReason(
+        code: .notNeeded,
+        text: "has nothing to be done, as the playbook says"
+    )
+
+    package static func alreadyAt(version: Version) -> NodeSkipReason {
+        NodeSkipReason(code: .atVersion, text: "is at \(version) already")
+    }
+
+    package static func cordoned(by owner: String?) -> NodeSkipReason {
+        NodeSkipReason(
+            code: .other,
+            text: "was cordoned by \(owner ?? "somebody else") meanwhile, and is left as it is"
+        )
+    }
+
+    /// A user or another tool has uncordoned the node during its maintenance. `done` is the number of completed steps.
+    ///
+    /// - Parameter owner: the owner of the new cordon, if the node was cordoned again. Empty if that cordon names no
+    ///   owner. Nil if the node is schedulable.
+    static func takenOver(by owner: String?, _ done: Int, of steps: Int) -> NodeSkipReason {
+        let who = owner.map { $0.isEmpty ? "somebody else" : $0 }
+        let what = who.map { "was given back during its maintenance, and is cordoned by \($0) now" }
+        let text =
+            "\(what ?? "was given back by somebody during its maintenance"): it is left as it is, with \(done) of "
+            + "\(steps.counted("step")) done"
+        return NodeSkipReason(code: .other, text: text)
+    }
+
+    package static func requested(by who: String) -> NodeSkipReason {
+        NodeSkipReason(code: .other, text: "was left out by \(who)")
+    }
+
+    package static func cordonDenied(_ message: String) -> NodeSkipReason {
+        NodeSkipReason(code: .other, text: "may not be cordoned: \(message)")
+    }
+
+    package static func unreachable(_ error: String) -> NodeSkipReason {
+        NodeSkipReason(code: .unreachable, text: unreachablePrefix + error)
+    }
+
+    fileprivate static let unreachablePrefix = "stays in service, as nothing can be done on it: "
+
+    package static func held(until end: Instant?) -> NodeSkipReason {
+        let text =
+            "is to stay in service\(end.map { " until \($0)" } ?? ""), by its annotation \(MaintenanceHoldAnnotation.annotation)"
+        return NodeSkipReason(code: .other, text: text)
+    }
+}
+
+/// The machine-readable reason for a skip. The journal stores the raw values.
+package enum SkipReasonCode: String, Hashable, Sendable, Codable {
+    /// The node is no longer in the cluster.
+    case gone
+    /// The playbook's `needed` script found nothing to do.
+    case notNeeded
+    /// The node has the target version.
+    case atVersion
+    /// Evenkeel could not reach or use the node's machine.
+    case unreachable
+    /// The node was skipped for any other reason, and still needs its maintenance.
+    case other
+
+    /// Derives the code from the reason text, for journals of releases that stored no code. The known sentences are
+    /// matched only at the start of the text, because its end may quote any message from a webhook.
+    package init(legacyReason text: String) {
+        let words = text.split(separator: " ")
+        if text == NodeSkipReason.gone.text {
+            self = .gone
+        } else if text == NodeSkipReason.notNeeded.text {
+            self = .notNeeded
+        } else if words.count == 4, Version(String(words[2])) != nil, text == "is at \(words[2]) already" {
+            self = .atVersion
+        } else {
+            self = text.hasPrefix(NodeSkipReason.unreachablePrefix) ? .unreachable : .other
+        }
+    }
+
+    /// True if the skipped node needs no maintenance, so `resume` does not try it again.
+    package var leavesNothingToDo: Bool { [.gone, .notNeeded, .atVersion].contains(self) }
+}
+
+extension RunEvent {
+    package static func skipped(node: String, because reason: NodeSkipReason) -> RunEvent {
+        .skipped(node: node, reason: reason.text, code: reason.code)
+    }
+}

@@ -1,0 +1,99 @@
+import ClusterModel
+import Planning
+
+/// Handles nodes that were changed from outside the run.
+extension RunStateMachine {
+    /// True if nothing more has to be done with the node in this wave.
+    func isFinished(_ node: String) -> Bool {
+        switch nodes[node]?.phase {
+        case .returned, .recovered, .skipped: true
+        case .failed: stopReason == nil && nodes[node].map { needsCleanup(node, $0) } == false
+        default: false
+        }
+    }
+
+    private func needsCleanup(_ node: String, _ progress: NodeProgress) -> Bool {
+        hasEffectInFlight(node) || (cluster.map { !cleanUpFailedNode(node, progress, $0).isEmpty } ?? true)
+    }
+
+    /// Skips the wave's pending nodes that a user or another tool has deleted, upgraded or cordoned. Also skips nodes
+    /// with a hold annotation (`evenkeel.io/hold`). Nil if there is nothing to skip.
+    func skips(in wave: Wave, _ cluster: LiveCluster) -> [RunEffect]? {
+        let skips: [RunEffect] = wave.nodes.compactMap { node in
+            guard let progress = nodes[node], progress.phase == .pending, !progress.isCordoned else { return nil }
+            return reasonToSkip(node, cluster).map { .record(.skipped(node: node, because: $0)) }
+        }
+        if spec.haltsOnDrift, case .record(.skipped(let node, let reason, _)) = skips.first {
+            return [.record(.drifted(reason: "\(node) \(reason), and the policy is to halt on drift"))]
+        }
+        if !skips.isEmpty { return skips }
+        let isOver = wave.nodes.allSatisfy { [.skipped, .failed].contains(nodes[$0]?.phase) && isFinished($0) }
+        return isOver && inFlight.isEmpty ? [.record(.waveFinished(wave: wave.number))] : nil
+    }
+
+    private func reasonToSkip(_ node: String, _ cluster: LiveCluster) -> NodeSkipReason? {
+        guard let liveNode = cluster.node(node) else { return NodeSkipReason.gone }
+        if let wantedVersion, cluster.isExactly(at: wantedVersion, liveNode), liveNode.ready, !liveNode.unschedulable {
+            return NodeSkipReason.alreadyAt(version: wantedVersion)
+        }
+        // Do not skip the node while the run has other nodes to maintain. The external cordon or the hold annotation
+        // (`evenkeel.io/hold`) may end before those nodes are done.
+        guard isBlockedExternally(node, cluster), !hasOtherNodesToMaintain(cluster) else { return nil }
+        return activeHold(liveNode, cluster).map { NodeSkipReason.held(until: $0.until) }
+            ?? NodeSkipReason.cordoned(by: nil)
+    }
+
+    /// Returns an unexpired hold: an annotation such as `evenkeel.io/hold` that asks to keep the node in service. The
+    /// annotation can be on the node or on one of its pods.
+    private func activeHold(_ node: Node, _ cluster: LiveCluster) -> ExternalMaintenance? {
+        let holds = [node.externalMaintenance] + cluster.pods(on: node.name).map(\.maintenanceHold)
+        return holds.compactMap(\.self).first { $0.state == .holding && !$0.isOver(at: wallTime) }
+    }
+
+    /// True if a user or another tool has cordoned the node, or has set a hold annotation (`evenkeel.io/hold`). False
+    /// if the user has accepted that with a waiver. The run recognizes its own cordons by their owner annotation.
+    func isBlockedExternally(_ node: String, _ cluster: LiveCluster) -> Bool {
+        // A node that is removed permanently is drained even if it has an external cordon or a hold annotation
+        // (`evenkeel.io/hold`).
+        guard spec.returnsNodes, let liveNode = cluster.node(node) else { return false }
+        let isCordonedByOthers = liveNode.unschedulable && !ownsCordon(liveNode) && !hasAcceptedCordon(liveNode)
+        return (isCordonedByOthers || activeHold(liveNode, cluster) != nil) && !isWaived(node)
+    }
+
+    private func hasOtherNodesToMaintain(_ cluster: LiveCluster) -> Bool {
+        let coming = spec.waves.dropFirst(waveIndex).flatMap(\.nodes)
+        return coming.contains { node in
+            guard let phase = nodes[node]?.phase, ![.skipped, .failed].contains(phase) else { return false }
+            return cluster.node(node) != nil && !isBlockedExternally(node, cluster)
+        }
+    }
+
+    /// Uncordons a failed node if no step has changed it. If steps have changed the node, undoes them first. That
+    /// requires an undo script for each of these steps, and `undoesFailures`. In all other cases the node stays
+    /// cordoned for inspection.
+    func cleanUpFailedNode(_ node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> [RunEffect] {
+        guard progress.failure?.phase != .returning, progress.remark == nil, !hasEffectInFlight(node) else { return [] }
+        if progress.hasFailedInService { return isolate(node, progress, cluster) }
+        guard progress.isCordoned else { return [] }
+        // If a step has run and was undone, uncordon the node only if the policy says so.
+        if progress.isUntouched {
+            if progress.isStepUndone, !spec.undoesFailures { return [] }
+            guard needsProbe(progress) else { return [.uncordon(node: node)] }
+            return wantsProbe(on: node) ? [.runProbePod(node: node)] : []
+        }
+        let steps = stepsToUndo(progress)
+        guard spec.undoesFailures, let step = steps.last else { return [] }
+        // Undo only if each of the steps has an undo script. Otherwise a step without one would be recorded as undone,
+        // and a broken node would be uncordoned.
+        guard steps.allSatisfy(spec.undoableSteps[node, default: []].contains) else { return [] }
+        return obstacleToReturn(of: node, progress, cluster) == nil ? [.undoStep(node: node, step: step)] : []
+    }
+}
+
+extension LiveCluster {
+    /// True if the node needs no upgrade to reach `version`. Always false for a version without a patch number, because
+    /// a newer patch may exist.
+    func isExactly(at version: Version, _ node: Node) -> Bool {
+        version.patch != nil && snapshot.satisfies(version, on: node)
+    }
+}

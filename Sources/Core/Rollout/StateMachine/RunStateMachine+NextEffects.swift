@@ -1,0 +1,482 @@
+import ClusterModel
+import Planning
+
+extension RunStateMachine {
+    /// Returns the effects to perform now, given the state and the live cluster. Effects that are already in flight are
+    /// not repeated.
+    mutating func decide() -> [RunEffect] {
+        guard conclusion == nil else { return [] }
+        var wanted = (stopReason == nil ? advance() : windDown()).filter { !inFlight.contains($0) }
+        wanted = steering(before: wanted).filter { !inFlight.contains($0) }
+        for effect in wanted where !effect.isImmediate { inFlight.insert(effect) }
+        for case .cordon(let node) in wanted { nodes[node]?.mayBeCordoned = true }
+        if wanted.contains(where: \.isProof) { proofRequestedAt = now }
+        return wanted
+    }
+
+    private mutating func advance() -> [RunEffect] {
+        if wave != nil, cluster != nil, let skips = pendingSkipEffects() { return skips }
+        if let cluster, let effects = awaitReturnedNodes(cluster) { return effects }
+        guard let wave else { return finishRun() }
+        guard let cluster else { return [] }
+        if !spec.startsNoWave, let preparation = preparation(cluster) {
+            return (hasBegun(wave) ? work(on: wave, cluster) : []) + preparation
+        }
+        if let soakEnd, let effects = haltInSoak(until: soakEnd, wave, cluster) ?? soak(until: soakEnd, cluster) {
+            return effects
+        }
+        if !isAdmitted, let effects = haltAfterLastWave(before: wave) ?? replaceCanary(before: wave, cluster) {
+            return effects
+        }
+        guard isAdmitted else {
+            let start = awaitWindow(for: wave, cluster) ?? awaitGates(before: wave) ?? awaitProof(of: wave)
+            // An interrupted run may have started some nodes of the wave. These nodes continue at once, even if the
+            // rest of the wave may not start yet.
+            return start + uncordonUnprovenNodes(while: start) + (hasBegun(wave) ? work(on: wave, cluster) : [])
+        }
+        var rest = wave
+        rest.nodes = nodeCounts().unrecovered
+        let effects = work(on: rest, cluster)
+        let end = finishWaveIfDone(rest, cluster)
+        guard end.isEmpty else { return effects + end }
+        return effects + recoveries(in: rest, cluster) + (spec.startsNoWave ? [] : earlyStarts(during: rest, cluster))
+    }
+
+    func hasBegun(_ wave: Wave) -> Bool {
+        wave.nodes.contains { nodes[$0]?.isCordoned == true || nodes[$0]?.phase == .admitted }
+    }
+
+    mutating func work(on wave: Wave, _ cluster: LiveCluster) -> [RunEffect] {
+        let failures = overdue(in: wave)
+        if !failures.isEmpty { return failures }
+        if isPausedByWindow { return pause(wave, cluster) + [wakeUp(for: wave)] }
+        var context: WaveContext? = WaveContext(cluster)
+        context?.isFullyCordoned = wave.nodes.allSatisfy { (nodes[$0]?.isCordoned ?? false) || isFinished($0) }
+        context?.blocksEvictions = evictionBlock != nil || !reopeningDeadlines(cluster).isEmpty
+        context?.isFirstPodExpected = isFirstPodExpected(cluster)
+        let effects = wave.nodes.flatMap { nextEffects(for: $0, in: .normal, &context) }
+        return effects + (effects.isEmpty ? uncordonBlockedNode(in: wave, cluster) : []) + [wakeUp(for: wave)]
+    }
+
+    private func finishRun() -> [RunEffect] {
+        let failed = nodes.filter { $0.value.phase == .failed || $0.value.isUnreachable }.sorted { $0.key < $1.key }
+        let needsPerson = !spec.isUnattended || nodes.values.contains { $0.hasFailedAfterDrain || $0.needsUncordon }
+        guard let first = failed.first, needsPerson else {
+            return rebalance() ?? awaitGatesAtEnd() ?? [.record(.finished), .conclude(.finished)]
+        }
+        let reason = first.value.failure?.reason ?? first.value.remark ?? "failed"
+        if nodes.count == 1 { return [.record(.halted(reason: "\(first.key): \(reason)"))] }
+        let others = failed.count > 1 ? ", and \(failed.count - 1) more nodes failed" : ""
+        return [.record(.halted(reason: "all other nodes are done, but \(first.key): \(reason)\(others)"))]
+    }
+
+    // MARK: A wave's beginning and end
+
+    private mutating func awaitProof(of wave: Wave) -> [RunEffect] {
+        if let cluster, let skip = skips(in: wave, cluster) { return skip }
+        // This wave has just begun to wait. So forget why an earlier wave failed its validation against the live
+        // cluster.
+        if waitingSince == nil { proofFailure = nil }
+        let began = waitingSince ?? now
+        waitingSince = began
+        let deadline = watchGaps.deadline(for: spec.timeouts.recover, since: began)
+        if now > deadline, inFlight.isEmpty { return [.record(postponeOrHalt(wave))] }
+        let due = max(proofDue, proofCooldownEnd)
+        return now < due ? [.wake(at: due)] : [.validateWave(wave: wave.number), .wake(at: now + .seconds(2))]
+    }
+
+    /// Handles a wave that did not pass its validation against the live cluster in time. Postpones the wave until after
+    /// the other waves with the same target version, at most twice in a row. Halts the run if the wave cannot be
+    /// postponed.
+    private func postponeOrHalt(_ wave: Wave) -> RunEvent {
+        let reason = "wave \(wave.number) could not be proven safe in \(DurationFormatter.text(spec.timeouts.recover))"
+        let why = proofFailure.map { ": \($0)" } ?? ""
+        let later = spec.waves.dropFirst(waveIndex + 1)
+        // A wave that upgrades to a later version can only start after all waves of earlier versions. So postpone this
+        // wave only behind waves with the same target version.
+        let others = later.prefix { $0.version == wave.version }
+        let isFree = !wave.isCanary && !hasBegun(wave) && !upgradesControlPlane(wave)
+        guard isFree, !others.isEmpty, !spec.haltsOnDrift, postponements < Self.maxPostponements else {
+            return .halted(reason: reason + why, code: spec.haltsOnDrift ? .other : .notProven)
+        }
+        let rest = Array(later.dropFirst(others.count))
+        let position = rest.isEmpty ? "comes last now" : "comes after the others that go to the same version now"
+        return .replanned(
+            reason: "\(reason), and \(position)\(why)",
+            waves: (Array(others) + [wave] + rest).map(PlannedWave.init)
+        )
+    }
+
+    /// True if the wave upgrades a control plane node. The workers must come after such a wave.
+    func upgradesControlPlane(_ wave: Wave) -> Bool {
+        guard wave.version != nil, let cluster else { return false }
+        return wave.nodes.contains(where: cluster.snapshot.controlPlane.contains)
+    }
+
+    /// The maximum number of waves that are postponed in a row. After that, the cause is assumed to affect the whole
+    /// cluster.
+    private static let maxPostponements = 2
+
+    private func finishWaveIfDone(_ wave: Wave, _ cluster: LiveCluster) -> [RunEffect] {
+        let back = wave.nodes.allSatisfy { isFinished($0) }
+        guard back, shortfallAfterWave(in: cluster) == nil, !inFlight.contains(where: \.blocksWaveEnd) else {
+            return []
+        }
+        return [.record(.waveFinished(wave: wave.number))]
+    }
+
+    /// Returns a workload that still lacks pods after the wave. If the wave's nodes are removed permanently, pods that
+    /// can only run on those nodes do not count as missing.
+    func shortfallAfterWave(in cluster: LiveCluster) -> MissingReplicas? {
+        shortfall(in: cluster, nodesAreOut: !spec.returnsNodes)
+    }
+
+    /// Returns a workload with fewer healthy pods than at the start of the wave. A workload that was scaled down only
+    /// needs its new size.
+    ///
+    /// - Parameter nodesAreOut: if true, pods that stay Pending until their own node is uncordoned do not count as
+    ///   missing.
+    func shortfall(in cluster: LiveCluster, nodesAreOut: Bool = false) -> MissingReplicas? {
+        shortfalls(in: cluster, nodesAreOut: nodesAreOut).min { $0.workload < $1.workload }
+    }
+
+    typealias MissingReplicas = (workload: WorkloadID, healthy: Int, wanted: Int)
+
+    func shortfalls(in cluster: LiveCluster, nodesAreOut: Bool) -> [MissingReplicas] {
+        baseline.keys.compactMap { shortfall(of: $0, in: cluster, nodesAreOut: nodesAreOut) }
+    }
+
+    func shortfall(of workload: WorkloadID, in cluster: LiveCluster, nodesAreOut: Bool) -> MissingReplicas? {
+        guard let before = baseline[workload], workload.keepsReplicas else { return nil }
+        let waiting = nodesAreOut ? waitingForNode[workload, default: 0] : 0
+        let wanted = min(before, cluster.expectedPods(of: workload)) - waiting
+        let present = cluster.availablePods(of: workload)
+        return present < wanted ? (workload, present, wanted) : nil
+    }
+
+    // MARK: A node's way
+
+    /// Returns the effects to perform for the node now.
+    ///
+    /// - Parameter context: nil while the watch on the cluster is down.
+    func nextEffects(for node: String, in mode: RunMode, _ context: inout WaveContext?) -> [RunEffect] {
+        guard let progress = nodes[node], stopReason == nil || progress.needsUncordon else { return [] }
+        if mode != .abort, let effects = skipOnRequest(node, progress) { return effects }
+        if mode == .normal, progress.needsProof { return [] }
+        switch NodeAction.next(progress, on: mode) {
+        case .idle: return []
+        case .drain: return drain(node, progress, &context)
+        case .runStep:
+            let mayBegin = mode != .normal || !progress.awaitsFirstStep || isPerforming(on: node)
+            if !mayBegin, context?.blocksEvictions == true || context?.isFirstPodExpected == true { return [] }
+            return mayBegin || context?.takeMaintenanceSlot(freeMaintenanceSlots) == true
+                ? runNextStep(node, progress) : []
+        case .verify: return context.map { verify(node, $0.cluster) } ?? []
+        case .finish:
+            if stopReason != nil, isHeldByGate(node) { return [] }
+            return awaitGates(beforeReturnOf: node) ?? [finalEffect(for: node)]
+        case .release: return hasEffectInFlight(node) ? [] : [.uncordon(node: node)]
+        case .cleanUp: return context.map { cleanUpFailedNode(node, progress, $0.cluster) } ?? []
+        case .rollBack: return context.map { rollBack(node, progress, $0.cluster) } ?? []
+        }
+    }
+
+    /// Cordons and drains a node. All nodes of the wave are cordoned before the first eviction, so that no pod moves to
+    /// a node that is about to drain.
+    private func drain(_ node: String, _ progress: NodeProgress, _ sharedContext: inout WaveContext?) -> [RunEffect] {
+        guard var context = sharedContext else { return [] }
+        defer { sharedContext = context }
+        let isDead = isDead(node, progress, context.cluster)
+        guard isDead || context.cluster.node(node) != nil else {
+            return hasEffectInFlight(node) ? [] : [.record(.skipped(node: node, because: .gone))]
+        }
+        // Copy the metadata first: the evicted pods may need these labels and taints on the replacement node.
+        if let replacementNode = spec.replacementNode, !progress.isMetadataCopied {
+            return [.copyNodeMetadata(node: node, replacementNode: replacementNode)]
+        }
+        guard progress.isCordoned else {
+            return recordReadiness(of: node, progress, context.cluster) + [.cordon(node: node)]
+        }
+        if let effects = cordonAgain(node, progress, context.cluster) { return effects }
+        guard context.isFullyCordoned else { return [] }
+        if isDead { return [.evacuate(node: node)] }
+        let pods = context.cluster.pods(on: node)
+        // A Job's finalizer can keep an evicted pod for minutes after its containers have ended. Treat such a pod as
+        // gone, unless it has a PersistentVolumeClaim. See https://github.com/kubernetes/kubernetes/issues/139428
+        let present = Set(pods.filter { !($0.isBatch && $0.isFinished && $0.claims.isEmpty) }.map(\.uid))
+        let gone = progress.leaving.filter { !present.contains($0.key) }.sorted { $0.value < $1.value }
+        if !gone.isEmpty { return gone.map { .record(.podGone(node: node, pod: $0.value, uid: $0.key)) } }
+        let evictable = pods.filter { $0.isEvictable && !staysWithNode($0) }
+        if evictable.isEmpty, progress.leaving.isEmpty {
+            guard mayGoDown(pods.filter(staysWithNode), progress, &context) else { return [] }
+            // If the node returns to service, do not wait for its replacement pods: they may need this node's capacity.
+            // If the node is removed permanently, the replacement pods must run on other nodes first.
+            let mayGo = spec.returnsNodes || shortfall(in: context.cluster, nodesAreOut: true) == nil
+            return mayGo && volumesToDetach(from: node, context.cluster) == nil ? [.record(.drained(node: node))] : []
+        }
+        if context.blocksEvictions { return [] }
+        return evictions(of: evictable.filter { !$0.terminating }, on: node, progress, &context)
+    }
+
+    /// Pods that tolerate the cordon can be scheduled back to the node, and are then unavailable during its
+    /// maintenance. True if their disruption budgets and the policy for Jobs allow that now.
+    private func mayGoDown(_ pods: [Pod], _ progress: NodeProgress, _ context: inout WaveContext) -> Bool {
+        if pods.isEmpty { return true }
+        if pods.contains(where: { isAwaitedJob($0, progress) }) { return false }
+        let tracker = context.budgetTracker ?? makeBudgetTracker(context.cluster)
+        var trial = tracker
+        let mayAll = pods.allSatisfy { pod in
+            switch trial.reserveEviction(of: pod) {
+            case .mayBeEvicted, .mayBeDeleted: true
+            case .mayAskOperator, .mustWaitForOtherPod, .mustStay: false
+            }
+        }
+        // Keep the reserved disruptions only if all pods got one. Otherwise this node must wait anyway, and pods on
+        // other nodes can use those disruptions.
+        context.budgetTracker = mayAll ? trial : tracker
+        return mayAll
+    }
+
+    /// True for a batch pod, such as that of a Job, that the policy allows to finish before the drain continues.
+    private func isAwaitedJob(_ pod: Pod, _ progress: NodeProgress) -> Bool {
+        guard pod.isBatch else { return false }
+        return spec.jobs == .never || jobDeadline(for: progress).map { now < $0 } ?? false
+    }
+
+    /// Describes the batch pods that the node's drain waits for. Nil if there are none.
+    package func jobWaitMessage(on node: String) -> String? {
+        let pods = cluster?.pods(on: node).filter { $0.isEvictable && $0.isBatch && !$0.terminating } ?? []
+        guard spec.jobs.waitsForJobs, let first = pods.map(\.id).min() else { return nil }
+        let work = pods.count == 1 ? "\(first) has" : "\(first) and \(pods.count - 1) more have"
+        let limit =
+            if case .wait(let limit) = spec.jobs { ", for \(DurationFormatter.text(limit)) at most" } else { "" }
+        return "\(node): waits until \(work) ended\(limit)"
+    }
+
+    private func recordReadiness(of node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> [RunEffect] {
+        guard spec.returnsNodes, progress.readiness == nil, let liveNode = cluster.node(node) else { return [] }
+        let fitness = NodeReadiness(of: liveNode, in: cluster)
+        return fitness.isEmpty ? [] : [.record(.readinessRecorded(node: node, readiness: fitness))]
+    }
+
+    /// Returns the number of unused volumes that are still attached to the node. Nil if there are none.
+    func volumesToDetach(from node: String, _ cluster: LiveCluster) -> Int? {
+        guard let liveNode = cluster.node(node), liveNode.ready, liveNode.attachedVolumes > 0 else { return nil }
+        return cluster.pods(on: node).allSatisfy(\.claims.isEmpty) ? liveNode.attachedVolumes : nil
+    }
+
+    private func evictions(
+        of pods: [Pod],
+        on node: String,
+        _ progress: NodeProgress,
+        _ context: inout WaveContext
+    ) -> [RunEffect] {
+        let due = pods.filter { pod in
+            if let retryAt = progress.retryAt[pod.uid], retryAt > now { return false }
+            return progress.leaving[pod.uid] == nil && !isAwaitedJob(pod, progress)
+        }
+        if due.isEmpty { return [] }
+        var tracker = context.budgetTracker ?? makeBudgetTracker(context.cluster)
+        context.budgetTracker = nil
+        defer { context.budgetTracker = tracker }
+        let keepsLastPods = keepsLastPods(among: pods, progress, &context)
+        let answers = due.sorted { EvictionSortKey($0) < EvictionSortKey($1) }.map { pod in
+            let isKept = keepsLastPods && context.lastPods?.isLast(pod) == true
+            let permission = isKept ? .mustStay : tracker.reserveEviction(of: pod)
+            if permission == .mayBeEvicted { context.lastPods?.count(evictionOf: pod) }
+            return (pod, permission)
+        }
+        let leaving = answers.filter { $0.1 == .mayBeEvicted }
+        if !leaving.isEmpty {
+            let requests = leaving.map { RunEffect.evict(node: node, pod: $0.0.id, uid: $0.0.uid) }
+            return Array(
+                context.takeEvictionSlots(for: requests.filter { !inFlight.contains($0) }, of: freeEvictionSlots)
+            )
+        }
+        guard progress.leaving.isEmpty, inFlight.effects(on: node).isEmpty else { return [] }
+        // Also check the pods that cannot be evicted right now, such as pods that wait for a retry after a refused
+        // eviction.
+        var others = tracker
+        let rest = pods.filter { pod in !due.contains { $0.uid == pod.uid } }.map { others.reserveEviction(of: $0) }
+        guard (answers.map(\.1) + rest).allSatisfy(\.isBlocked) else { return [] }
+        return answers.compactMap { lastResort(for: $0, $1, on: node, progress) }
+    }
+
+    /// True if the last healthy pod of each workload must not be evicted yet. This applies while a maintained,
+    /// uncordoned node has not started any pod, and so may be broken. Other pods are evicted first, so that their
+    /// replacements test that node. If no replacement is scheduled to that node, waiting cannot help, and the last pods
+    /// are evicted too.
+    private func keepsLastPods(among pods: [Pod], _ progress: NodeProgress, _ context: inout WaveContext) -> Bool {
+        guard hasUnprovenNodesInService else { return false }
+        let lastPods =
+            context.lastPods ?? LastReplicaGuard(context.cluster, leaving: leavingPods(context.cluster))
+        context.lastPods = lastPods
+        if context.isFirstPodExpected || !progress.leaving.isEmpty { return true }
+        let hasOthers = pods.contains { !lastPods.isLast($0) && !isAwaitedJob($0, progress) }
+        let isEvicting = inFlight.nodeEffects.contains { if case .evict = $0 { true } else { false } }
+        return isEvicting || hasOthers && now < max(progress.since, podChecks.lastEviction) + Self.schedulingTimeout
+    }
+
+    /// Handles a pod when PDBs block all pods that are left on the node. Requests the eviction anyway, so that a
+    /// Kubernetes operator that manages the pod can react. In the end, deletes the pod if the user has allowed that
+    /// with a waiver.
+    private func lastResort(
+        for pod: Pod,
+        _ permission: AllowedEvictionTracker.EvictionDecision,
+        on node: String,
+        _ progress: NodeProgress
+    ) -> RunEffect? {
+        let request = RunEffect.evict(node: node, pod: pod.id, uid: pod.uid)
+        switch permission {
+        case .mayBeEvicted, .mayAskOperator: return request
+        case .mayBeDeleted(let waiver, let isRefused):
+            let hadTime =
+                progress.refusedSince[pod.uid].map {
+                    now >= watchGaps.deadline(for: Self.operatorGracePeriod, since: $0)
+                } ?? false
+            return isRefused || hadTime ? .delete(node: node, pod: pod.id, uid: pod.uid, waiver: waiver) : request
+        case .mustWaitForOtherPod, .mustStay: return nil
+        }
+    }
+
+    /// The time that a Kubernetes operator (a controller) gets to move a pod or relax its PDB, after the first refused
+    /// eviction. Only after this time is the pod deleted, if the user has allowed that with a waiver.
+    static let operatorGracePeriod: Duration = .seconds(60)
+
+    /// Returns the time until which the drain waits for the pods of Jobs. Nil if the policy sets no such time.
+    func jobDeadline(for progress: NodeProgress) -> Instant? {
+        if case .wait(let limit) = spec.jobs { progress.since + limit } else { nil }
+    }
+
+    /// Returns how many more evictions may start, under the limit for concurrent evictions.
+    private func freeEvictionSlots() -> Int {
+        guard let limit = spec.maxConcurrentEvictions else { return .max }
+        let requestedEvictions = inFlight.nodeEffects.count { if case .evict = $0 { true } else { false } }
+        return max(0, limit - requestedEvictions - nodes.values.reduce(0) { $0 + $1.leaving.count })
+    }
+
+    /// Returns, by UID, the pods that this run is evicting, and the pods that stay on a node during its maintenance.
+    private func leavingPods(_ cluster: LiveCluster) -> [String: PodID] {
+        var leaving = podsDownWithNodes(cluster)
+        for progress in nodes.values { leaving.merge(progress.leaving) { first, _ in first } }
+        for effect in inFlight.nodeEffects {
+            switch effect {
+            case .evict(_, let pod, let uid), .delete(_, let pod, let uid, _): leaving[uid] = pod
+            default: break
+            }
+        }
+        return leaving
+    }
+
+    private func makeBudgetTracker(_ cluster: LiveCluster) -> AllowedEvictionTracker {
+        AllowedEvictionTracker(
+            cluster,
+            defaultBudget: spec.defaultBudget,
+            waivers: spec.waivers.filter { now < $0.expires },
+            healthyBefore: baseline,
+            leaving: leavingPods(cluster),
+            waiting: waitingByNode
+        )
+    }
+
+    /// By cordoned node and workload: the number of pods that stay Pending until this node is back.
+    private var waitingByNode: [String: [WorkloadID: Int]] {
+        if waitingForNode.isEmpty { return [:] }
+        return nodes.filter { $0.value.isCordoned }.reduce(into: [:]) { found, node in
+            let carried = workloadsToRecover[node.key]
+            found[node.key] = waitingForNode.filter { carried?.contains($0.key) ?? true }
+        }
+    }
+
+    func runNextStep(_ node: String, _ progress: NodeProgress) -> [RunEffect] {
+        let steps = spec.steps[node, default: []]
+        guard progress.stepsDone < steps.count else { return [.record(.verified(node: node))] }
+        if isPerforming(on: node) { return [] }
+        return [.runStep(node: node, step: progress.stepsDone, rebootedFrom: progress.rebootedFrom)]
+    }
+
+    func verify(_ node: String, _ cluster: LiveCluster) -> [RunEffect] {
+        guard spec.returnsNodes else { return [.record(.verified(node: node))] }
+        // The node failed after its uncordon, and must be cordoned again. The previous process may have crashed before
+        // it did that.
+        if nodes[node]?.hasFailedInService == true, nodes[node]?.isCordoned == false { return [.cordon(node: node)] }
+        switch uncordonBlocker(of: node, cluster) {
+        case nil: return [.record(.verified(node: node))]
+        case .probePod: return wantsProbe(on: node) ? [.runProbePod(node: node)] : []
+        default: return []
+        }
+    }
+
+    /// Returns the components that must be ready on the node. If none were recorded, the node only has to be free of
+    /// startup taints.
+    func requiredReadiness(of node: String) -> NodeReadiness { nodes[node]?.readiness ?? NodeReadiness() }
+
+    /// The kubelet version that the nodes of the current wave must have afterwards.
+    var wantedVersion: Version? { wave?.version ?? spec.targetVersion }
+
+    func finalEffect(for node: String) -> RunEffect {
+        if spec.returnsNodes { return .uncordon(node: node) }
+        return spec.deletesNodes ? .deleteNode(node: node) : .record(.retired(node: node))
+    }
+}
+
+/// The values that all nodes of a wave share during one decision, so that they are computed only once.
+struct WaveContext {
+    let cluster: LiveCluster
+    /// True if every node of the wave is cordoned or finished.
+    var isFullyCordoned = false
+    /// Tracks how many more pods of each workload may be evicted. All nodes of the wave share the tracker, because two
+    /// nodes may have pods of the same workload. Nil until it is needed.
+    var budgetTracker: AllowedEvictionTracker?
+    /// True if a maintained node may be broken. No pod is evicted then, and no node starts its first step.
+    var blocksEvictions = false
+    /// True if a pod is about to start that can show whether an already maintained node works. Until then, no other
+    /// node starts its first step.
+    var isFirstPodExpected = false
+    /// Counts the healthy pods of each workload, so that the last one can be protected from eviction. Nil until it is
+    /// needed.
+    var lastPods: LastReplicaGuard?
+    /// How many more nodes may start their playbook. Nil until it is needed.
+    private var maintenanceSlots: Int?
+
+    /// How many more evictions may start. Nil until it is needed.
+    private var evictionSlots: Int?
+
+    init(_ cluster: LiveCluster) { self.cluster = cluster }
+
+    /// Returns as many of the pods as the limit for concurrent evictions still allows, and reserves their slots.
+    mutating func takeEvictionSlots<Pod>(for pods: [Pod], of count: () -> Int) -> ArraySlice<Pod> {
+        let left = evictionSlots ?? count()
+        let chosen = pods.prefix(left)
+        evictionSlots = left - chosen.count
+        return chosen
+    }
+
+    mutating func takeMaintenanceSlot(_ count: (LiveCluster) -> Int) -> Bool {
+        let left = maintenanceSlots ?? count(cluster)
+        maintenanceSlots = max(0, left - 1)
+        return left > 0
+    }
+}
+
+extension RunEffect {
+    /// True if the executor handles the effect at once, so that it is never in flight and may be requested repeatedly.
+    fileprivate var isImmediate: Bool {
+        switch self {
+        case .wake, .conclude: true
+        default: false
+        }
+    }
+
+    /// True if the current wave cannot finish while this effect is in flight.
+    fileprivate var blocksWaveEnd: Bool {
+        switch self {
+        case .prepare, .cordon, .evict, .delete, .runStep, .undoStep, .uncordon, .validateEarlyStart, .copyNodeMetadata,
+            .evacuate,
+            .deleteNode,
+            .runProbePod:
+            true
+        default: false
+        }
+    }
+}

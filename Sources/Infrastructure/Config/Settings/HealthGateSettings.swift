@@ -1,0 +1,47 @@
+/// A health condition that must be true before a run continues.
+package struct HealthGateSettings: Hashable, Sendable {
+    /// The point in a run at which a gate (a health check that must pass) is checked.
+    package enum RunPhase: String, CaseIterable, Hashable, Sendable {
+        /// The condition is checked before the first wave.
+        case start = "campaign"
+        /// The condition is checked before each wave.
+        case waves
+        /// The condition is checked before a node returns to service.
+        case nodes
+        /// The condition is checked after the last wave.
+        case end
+    }
+
+    /// This burn rate uses 2 % of a 30-day error budget in one hour. It is the paging threshold in Google's SRE
+    /// Workbook (chapter 5).
+    package static let defaultMaxBurnRate = 14.4
+
+    /// If `via` has this value, the check runs from the node that is about to return to service.
+    package static let currentNodePlaceholder = "$NODE"
+
+    package var name: String
+    package var phases: Set<RunPhase>
+    package var kind: Kind
+    /// The node from which the check runs, over SSH. Nil to run it on the computer that runs Evenkeel.
+    package var via: String?
+    /// How long to wait for the condition to become true. After this time, the run halts.
+    package var timeout: Duration
+    /// How long the condition must stay true without interruption before the run continues.
+    package var stableFor: Duration
+
+    package init(
+        name: String,
+        phases: Set<RunPhase> = [.waves],
+        kind: Kind,
+        via: String? = nil,
+        timeout: Duration = .seconds(300),
+        stableFor: Duration = .zero
+    ) {
+        self.name = name
+        self.phases = phases
+        self.kind = kind
+        self.via = via
+        self.timeout = timeout
+        self.stableFor = stableFor
+    }
+}

@@ -1,0 +1,57 @@
+/// Parses the entries of `gates`.
+enum HealthGateSettingsReader {
+    /// - Parameter objectives: the names of the availability objectives (SLOs) in the settings. Nil if they could not
+    ///   be read.
+    static func gate(_ node: YAMLValueWithLocation, objectives: [String]?) -> HealthGateSettings? {
+        guard let keys = node.mapping(keys: SettingsSection.gate.keys) else { return nil }
+        guard let name = keys.required("name")?.singleLine("the gate's name"), let kind = kind(keys, objectives) else {
+            return nil
+        }
+        var gate = HealthGateSettings(name: name, kind: kind)
+        if let phases = keys["at"]?.choices(of: "places", HealthGateSettings.RunPhase.self) {
+            gate.phases = Set(phases)
+        }
+        let timeout = keys["timeout"].map { $0.duration() } ?? gate.timeout
+        let stable = keys["stable"].map { $0.duration() } ?? gate.stableFor
+        guard let timeout, let stable else { return nil }
+        guard stable < timeout else {
+            return keys["stable"]?.reportProblem(
+                "the gate could never open, as its `timeout` is \(DurationSyntax.format(timeout))",
+                fix: "write a longer `timeout` beside it"
+            )
+        }
+        (gate.timeout, gate.stableFor) = (timeout, stable)
+        gate.via = keys["via"]?.singleLine("the node")
+        if gate.via == HealthGateSettings.currentNodePlaceholder, gate.phases != [.nodes] {
+            return keys["via"]?.reportProblem(
+                "only a gate before a node's return has a node of its own",
+                fix: "at: [nodes]"
+            )
+        }
+        return gate
+    }
+
+    static func url(_ value: YAMLValueWithLocation) -> String? {
+        guard let text = value.singleLine("the URL") else { return nil }
+        guard text.hasPrefix("http://") || text.hasPrefix("https://") else {
+            return value.reportProblem("`\(text)` is not a URL", fix: "begin it with http:// or https://")
+        }
+        return text
+    }
+
+    static func address(_ value: YAMLValueWithLocation) -> HealthGateSettings.Kind? {
+        guard let text = value.singleLine("the address") else { return nil }
+        let colon = text.lastIndex(of: ":")
+        guard let colon, let port = Int(text[text.index(after: colon)...]), (1...65535).contains(port) else {
+            return value.reportProblem("`\(text)` is not an address", fix: "write it as host:port")
+        }
+        return .tcp(host: String(text[..<colon]), port: port)
+    }
+
+    static func number(_ value: YAMLValueWithLocation) -> Double? {
+        guard let number = value.scalarText.flatMap({ Double($0) }) else {
+            return value.reportProblem("expected a number, found \(value.valueDescription)")
+        }
+        return number
+    }
+}

@@ -1,0 +1,50 @@
+package import ClusterModel
+
+/// An availability objective (SLO) from the settings.
+package struct SLOSettings: Hashable, Sendable {
+    package enum PlannedDowntime: String, CaseIterable, Hashable, Sendable {
+        /// Planned downtime uses up the error budget.
+        case counted
+        /// Planned downtime is left out of both the downtime and the measured time.
+        case excluded
+    }
+
+    /// `NAMESPACE/NAME`. Both parts may contain wildcards.
+    package var workload: GlobPattern
+    /// Limits the objective to workloads whose pods match this selector. Nil for all.
+    package var selector: LabelSelector?
+    /// The selector as the user wrote it.
+    package var selectorText: String?
+    /// The target availability, as a fraction above 0 and below 1.
+    package var availability: Double
+    package var window: Duration
+    package var maintenance: PlannedDowntime
+
+    package init(
+        workload: GlobPattern,
+        selector: LabelSelector? = nil,
+        selectorText: String? = nil,
+        availability: Double,
+        window: Duration = .seconds(30 * 86_400),
+        maintenance: PlannedDowntime = .counted
+    ) {
+        self.workload = workload
+        self.selector = selector
+        self.selectorText = selectorText
+        self.availability = availability
+        self.window = window
+        self.maintenance = maintenance
+    }
+
+    /// - Parameter labels: The labels that all pods of the workload have in common.
+    package func matches(_ id: WorkloadID, labels: @autoclosure () -> Labels) -> Bool {
+        guard workload.matches("\(id.namespace)/\(id.name)") else { return false }
+        return selector?.matches(labels()) ?? true
+    }
+
+    /// The objective's name in reports and plans.
+    package var name: String {
+        guard let selectorText else { return workload.description }
+        return workload.description == "*/*" ? selectorText : "\(workload) (\(selectorText))"
+    }
+}

@@ -1,0 +1,65 @@
+import ClusterModel
+
+/// Parses the entries of `objectives`.
+enum SLOSettingsReader {
+    static func entry(_ node: YAMLValueWithLocation) -> SLOSettings? {
+        guard let keys = node.mapping(keys: SettingsSection.objective.keys) else { return nil }
+        let selector = keys["selector"].map(selector)
+        let isBySelector = selector != nil && keys["workload"] == nil
+        let workload = isBySelector ? GlobPattern("*/*") : keys.required("workload").flatMap(workload)
+        let availability = keys.required("availability").flatMap(availability)
+        let window = keys["window"].map { $0.days() }
+        let maintenance = keys["maintenance"]?.choice(SLOSettings.PlannedDowntime.self)
+        guard let workload, let availability else { return nil }
+        var objective = SLOSettings(workload: workload, availability: availability)
+        if let selector {
+            guard let selector else { return nil }
+            objective.selector = selector.value
+            objective.selectorText = selector.text
+        }
+        if let window = window.flatMap(\.self) { objective.window = window }
+        if let maintenance { objective.maintenance = maintenance }
+        return objective
+    }
+
+    private static func workload(_ node: YAMLValueWithLocation) -> GlobPattern? {
+        guard let text = node.singleLine("the workload") else { return nil }
+        guard text.split(separator: "/", omittingEmptySubsequences: false).count == 2, !text.hasSuffix("/") else {
+            return node.reportProblem(
+                "`\(text)` names no workload",
+                fix: "write `NAMESPACE/NAME`, such as `shop/web` or `shop/*`"
+            )
+        }
+        return GlobPattern(text)
+    }
+
+    private static func selector(_ node: YAMLValueWithLocation) -> (value: LabelSelector, text: String)? {
+        guard let text = node.singleLine("the selector") else { return nil }
+        guard let value = LabelSelector(text: text) else {
+            return node.reportProblem("`\(text)` is not a label selector", fix: "write it as `tier=gold,!test`")
+        }
+        return (value, text)
+    }
+
+    private static func availability(_ node: YAMLValueWithLocation) -> Double? {
+        guard let text = node.singleLine("the availability") else { return nil }
+        guard text.hasSuffix("%"), let percent = Double(text.dropLast()), percent > 0, percent < 100 else {
+            return node.reportProblem(
+                "`\(text)` is not an availability",
+                fix: "write it as `99.95%`, above 0 and below 100"
+            )
+        }
+        return percent / 100
+    }
+}
+
+extension YAMLValueWithLocation {
+    /// Parses a number of whole days, such as `30d`.
+    func days() -> Duration? {
+        guard let text = singleLine("the time") else { return nil }
+        guard text.hasSuffix("d"), let days = Int(text.dropLast()), (1...366).contains(days) else {
+            return reportProblem("expected 1 to 366 days, found `\(text)`", fix: "write it as `30d`")
+        }
+        return .seconds(days * 86_400)
+    }
+}

@@ -1,0 +1,109 @@
+import ClusterModel
+import Yams
+
+extension YAMLValueWithLocation {
+    /// Reads a scalar as text, exactly as written. Numbers and Booleans are accepted too.
+    func text() -> String? {
+        guard case .scalar(let scalar) = node else { return reportProblem("expected text, found \(valueDescription)") }
+        let tag = scalar.tag.rawValue
+        guard tag.isEmpty || tag.hasPrefix("tag:yaml.org,2002:") else {
+            return reportProblem("`\(tag)` is read as a YAML tag", fix: "put the value in quotes")
+        }
+        guard !scalar.string.unicodeScalars.contains("\0") else { return reportProblem("contains a NUL character") }
+        return scalar.string
+    }
+
+    /// Reads a text that is not empty and has only one line.
+    func singleLine(_ what: String) -> String? {
+        guard let text = text() else { return nil }
+        guard !text.allSatisfy(\.isWhitespace) else { return reportProblem("\(what) is empty") }
+        guard !text.contains(where: \.isNewline) else { return reportProblem("\(what) has more than one line") }
+        return text
+    }
+
+    func boolean() -> Bool? {
+        let written = scalarText ?? ""
+        switch written {
+        case "true", "True", "TRUE": return true
+        case "false", "False", "FALSE": return false
+        case "yes", "Yes", "on", "On":
+            return reportProblem("expected true or false, found \(valueDescription)", fix: "write `true`")
+        case "no", "No", "off", "Off":
+            return reportProblem("expected true or false, found \(valueDescription)", fix: "write `false`")
+        default: return reportProblem("expected true or false, found \(valueDescription)")
+        }
+    }
+
+    func integer(in range: ClosedRange<Int>) -> Int? {
+        guard let value = scalarText.flatMap({ Int($0) }) else {
+            return reportProblem("expected a whole number, found \(valueDescription)")
+        }
+        guard range.contains(value) else {
+            return reportProblem("\(value) is out of range", fix: "\(range.lowerBound) to \(range.upperBound)")
+        }
+        return value
+    }
+
+    /// - Parameter minimum: the shortest valid duration. Pass zero to allow `0s`.
+    func duration(min minimum: Duration = .seconds(1)) -> Duration? {
+        guard let scalarText, let value = DurationSyntax.parse(scalarText, upTo: .seconds(Int.max)) else {
+            let number = scalarText.flatMap { Int($0) }
+            let fix = number.map { "add the unit: `\($0)s` or `\($0)m`" } ?? "write it as `90s`, `5m` or `1h30m`"
+            return reportProblem("expected a duration, found \(valueDescription)", fix: fix)
+        }
+        guard value >= minimum, value <= DurationSyntax.maxDuration else {
+            let range = "\(DurationSyntax.format(minimum)) to \(DurationSyntax.format(DurationSyntax.maxDuration))"
+            return reportProblem("\(scalarText) is out of range", fix: range)
+        }
+        return value
+    }
+
+    /// Reads a whole number above 0, or a percentage above 0% and at most 100%.
+    ///
+    /// - Parameter orElse: A keyword that the caller also accepts for this value. It is used only in the error message.
+    func countOrPercent(zeroMeans: String, orElse: String? = nil) -> CountOrPercent? {
+        guard let scalarText, let value = CountOrPercent(scalarText) else {
+            let fix = "write it as `2` or `10%`" + (orElse.map { ", or \($0)" } ?? "")
+            return reportProblem("expected a number or a percentage, found \(valueDescription)", fix: fix)
+        }
+        switch value {
+        case .count(0), .percent(0): return reportProblem(zeroMeans, fix: "write at least `1` or `1%`")
+        case .percent(101...): return reportProblem("\(value) is more than 100%")
+        default: return value
+        }
+    }
+
+    /// Reads one of the raw values of an enum.
+    func choice<Choice: CaseIterable & RawRepresentable>(_ type: Choice.Type) -> Choice?
+    where Choice.RawValue == String {
+        let allowed = type.allCases.map(\.rawValue)
+        guard let scalarText, let value = type.init(rawValue: scalarText) else {
+            let nearest = scalarText.flatMap { SpellingSuggestion.nearest(to: $0, in: allowed) }
+            let fix = nearest.map { "did you mean `\($0)`?" }
+            return reportProblem(
+                "expected \(SpellingSuggestion.list(allowed, last: "or")), found \(valueDescription)",
+                fix: fix
+            )
+        }
+        return value
+    }
+
+    /// Reads a non-empty list of the raw values of an enum.
+    func choices<Choice: CaseIterable & RawRepresentable>(of what: String, _ type: Choice.Type) -> [Choice]?
+    where Choice.RawValue == String {
+        guard let items = items(of: what) else { return nil }
+        guard !items.isEmpty else {
+            let allowed = SpellingSuggestion.list(type.allCases.map(\.rawValue), last: "or")
+            return reportProblem("the list of \(what) is empty", fix: "name at least one: \(allowed)")
+        }
+        return items.compactMap { $0.choice(type) }
+    }
+
+    /// The items of a YAML list. Each item has its key path in the document, for error messages.
+    func items(of what: String) -> [YAMLValueWithLocation]? {
+        guard case .sequence(let sequence) = node else {
+            return reportProblem("expected a list of \(what), found \(valueDescription)", fix: "start each with `- `")
+        }
+        return sequence.enumerated().map { YAMLValueWithLocation(node: $1, path: "\(path)[\($0)]", report: report) }
+    }
+}

@@ -1,0 +1,162 @@
+import CLibSSH2
+import NIOCore
+
+/// Runs one command in an SSH channel, from waiting for the channel until it is freed. Use it only on the session's
+/// event loop.
+final class RemoteCommandOperation: SSHChannelOperation {
+    let id: UInt64
+    let isSession = true
+    private let endpoint: SSHEndpoint
+    private let line: String
+    private var input: ByteBuffer
+    private var inputEnded = false
+    private var output: OutputCollector
+    private var errors: OutputCollector
+    private var receivedBytes = 0
+    private let onOutput: (@Sendable (SSHOutput) -> Void)?
+    private var promise: EventLoopPromise<SSHCommandResult>?
+    var deadline: Scheduled<Void>?
+    var refusalCount = 0
+    private(set) var stage = SSHChannelState.waiting
+
+    init(id: UInt64, endpoint: SSHEndpoint, request: SSHCommandRequest, promise: EventLoopPromise<SSHCommandResult>) {
+        self.id = id
+        self.endpoint = endpoint
+        self.line = request.line
+        self.input = request.input
+        self.output = OutputCollector(limit: request.outputLimit)
+        self.errors = OutputCollector(limit: request.outputLimit)
+        self.onOutput = request.onOutput
+        self.promise = promise
+    }
+
+    var isFinished: Bool { promise == nil }
+    func fail(_ error: any Error) { complete(.failure(error)) }
+
+    /// Passes the result to the caller, once. The channel may still have to be closed.
+    private func complete(_ outcome: Result<SSHCommandResult, any Error>) {
+        promise?.completeWith(outcome)
+        promise = nil
+        deadline?.cancel()
+        deadline = nil
+        input = ByteBuffer()
+        if case .streaming(let channel) = stage { stage = .closing(channel) }
+    }
+
+    /// Opens the channel and sends the `exec` request.
+    func open(on session: any SSHChannelProvider) -> ChannelOpenResult {
+        switch stage {
+        case .waiting, .opening:
+            stage = .opening
+            switch session.openChannel() {
+            case .wouldBlock: return .wouldBlock
+            case .failed(let failure):
+                stage = .waiting
+                return failure.endsSession ? .broken(failure) : .refused(failure)
+            case .done(let channel):
+                stage = .requesting(channel)
+                return open(on: session)
+            }
+        case .requesting(let channel): return request(in: channel)
+        case .streaming, .closing, .ended: return .done
+        }
+    }
+
+    private func request(in channel: any SessionChannel) -> ChannelOpenResult {
+        if isFinished {
+            stage = .closing(channel)
+            return .done
+        }
+        switch channel.execute(line) {
+        case .wouldBlock:
+            // If the command has no input, send EOF right after the `exec` request, so that the server wakes up only
+            // once. The EOF cannot overtake the request, because the request is never half sent. If a key exchange
+            // delays the request, that exchange has consumed all received data and cannot finish yet. So it delays the
+            // EOF too.
+            if input.readableBytes == 0 { endInput(of: channel) }
+            return .wouldBlock
+        case .done:
+            stage = isFinished ? .closing(channel) : .streaming(channel)
+            return .done
+        case .failed(let failure):
+            if failure.endsSession { return .broken(failure) }
+            stage = .closing(channel)
+            complete(.failure(SSHError.commandRefused(endpoint)))
+            return .done
+        }
+    }
+
+    func pump() throws(LibSSH2Error) -> Bool {
+        guard case .streaming(let channel) = stage else { return false }
+        let sent = try sendInput(channel)
+        let read = try readOutput(channel)
+        receivedBytes += read
+        guard channel.isAtEnd else { return sent || read > 0 }
+        switch channel.waitUntilClosed() {
+        case .wouldBlock: return sent || read > 0
+        case .failed(let failure): throw failure
+        case .done:
+            let result = SSHCommandResult(
+                exit: channel.exit,
+                standardOutput: output.captured,
+                standardError: errors.captured
+            )
+            complete(.success(result))
+            return true
+        }
+    }
+
+    private func sendInput(_ channel: any SessionChannel) throws(LibSSH2Error) -> Bool {
+        if inputEnded { return false }
+        var moved = false
+        while input.readableBytes > 0 {
+            if channel.isCongested { return moved }
+            let written = try input.withUnsafeReadableBytes { bytes throws(LibSSH2Error) in
+                try channel.write(bytes)
+            }
+            guard let written else { return moved }
+            input.moveReaderIndex(forwardBy: written)
+            moved = true
+        }
+        endInput(of: channel)
+        return inputEnded || moved
+    }
+
+    private func endInput(of channel: any SessionChannel) {
+        if inputEnded { return }
+        if case .wouldBlock = channel.sendEndOfInput() { return }
+        inputEnded = true
+    }
+
+    private func readOutput(_ channel: any SessionChannel) throws(LibSSH2Error) -> Int {
+        let first = try channel.drain(.output) { bytes in
+            output.append(bytes)
+            onOutput?(.standardOutput(Array(bytes)))
+        }
+        let second = try channel.drain(.errors) { bytes in
+            errors.append(bytes)
+            onOutput?(.standardError(Array(bytes)))
+        }
+        return first + second
+    }
+
+    func dispose() -> Bool { stage.dispose() }
+
+    /// Hands over the closed channel, so that the session can keep it instead of freeing it. Returns nil if the channel
+    /// has received so much data that libssh2 might still send a window adjustment (flow control) for it.
+    func takeClosedChannel() -> (any SessionChannel)? {
+        guard receivedBytes < 262_144, case .closing(let channel) = stage, channel.isAtEnd,
+            case .done = channel.waitUntilClosed(), case .done = channel.close()
+        else { return nil }
+        stage = .ended
+        return channel
+    }
+}
+
+/// A command line to run, with its input and its output limit.
+struct SSHCommandRequest: Sendable {
+    let line: String
+    let input: ByteBuffer
+    let outputLimit: Int
+    let onOutput: (@Sendable (SSHOutput) -> Void)?
+}

@@ -1,0 +1,116 @@
+import CLibSSH2
+
+/// Corrects the algorithm names in the login packet of libssh2 before 1.11.
+///
+/// The packet names two algorithms: one for the public key, and one for the signature. Old libssh2 versions use the key
+/// type for both. But current servers need `rsa-sha2-512` for an RSA key (RFC 8332), and reject a certificate type as a
+/// signature algorithm.
+///
+/// libssh2 builds the packet in memory from Evenkeel's allocator, so the names are corrected in that memory. This
+/// depends on the order of libssh2's allocations, which is safe because the old versions no longer change.
+final class LibSSH2AuthWorkaround {
+    /// The algorithm name in the login request.
+    private let algorithm: [UInt8]
+    /// The algorithm name in front of the signature.
+    private let signatureAlgorithm: [UInt8]
+    private let keyBlob: [UInt8]
+    /// The buffer that libssh2 reads as the public key. At first the buffer holds only the corrected algorithm name, so
+    /// that libssh2 copies this name. `willAllocate` then puts the real key into the buffer.
+    private let memory: UnsafeMutableBufferPointer<UInt8>
+    private var hasName = false
+    private var packet: UnsafeMutableRawBufferPointer?
+    private var signature: (address: UnsafeMutableRawPointer, bytes: [UInt8])?
+
+    /// - Returns: nil if libssh2 chooses the correct names by itself.
+    init?(showing key: SSHPublicKey, to banner: String) {
+        let plain =
+            key.type.hasSuffix(SSHUserCertificate.suffix) ? key.type.dropLast(SSHUserCertificate.suffix.count) : nil
+        // libssh2 supports certificates of ECDSA keys since 1.10, so they need no patch.
+        guard !LibSSH2.signsRSAWithSHA2, key.type == "ssh-rsa" || plain == "ssh-rsa" || plain == "ssh-ed25519" else {
+            return nil
+        }
+        let isRSA = (plain ?? key.type[...]) == "ssh-rsa"
+        let name = isRSA ? Self.rsaAlgorithm(for: banner, isCertificate: plain != nil) : "ssh-ed25519"
+        signatureAlgorithm = Array(name.utf8)
+        let isSHA1 = name == "ssh-rsa"
+        algorithm = Array((plain == nil ? name : isSHA1 ? key.type : name + SSHUserCertificate.suffix).utf8)
+        keyBlob = key.blob
+        memory = .allocate(capacity: keyBlob.count)
+        memory.initialize(repeating: 0)
+        let field = SSHWireReader.encodeString(algorithm)
+        guard field.count <= keyBlob.count else { return nil }
+        for (index, byte) in field.enumerated() { memory[index] = byte }
+    }
+
+    deinit { memory.deallocate() }
+
+    /// OpenSSH supports RSA signatures with SHA-2 since 7.2, and for certificates since 7.8.
+    private static func rsaAlgorithm(for banner: String, isCertificate: Bool) -> String {
+        guard let start = banner.firstRange(of: "OpenSSH_") else { return "rsa-sha2-512" }
+        let numbers = banner[start.upperBound...].split { !$0.isNumber }.prefix(2).compactMap { Int($0) }
+        return numbers.lexicographicallyPrecedes([7, isCertificate ? 8 : 2]) ? "ssh-rsa" : "rsa-sha2-512"
+    }
+
+    /// The public key to pass to libssh2. From the second call of libssh2's login function on, the key's length is 0.
+    /// This makes libssh2 reallocate the packet before adding the signature, which reveals the packet's address to
+    /// `didReallocate`.
+    var key: UnsafeBufferPointer<UInt8> {
+        UnsafeBufferPointer(start: memory.baseAddress, count: hasName ? 0 : keyBlob.count)
+    }
+
+    /// The signature length to report to libssh2, adjusted so that the packet has the right size for the corrected
+    /// name.
+    func length(of bytes: [UInt8], at address: UnsafeMutablePointer<UInt8>) -> Int {
+        signature = (UnsafeMutableRawPointer(address), bytes)
+        return bytes.count - algorithm.count + signatureAlgorithm.count
+    }
+
+    // MARK: Memory
+
+    /// Called before each allocation by libssh2, which first allocates the algorithm name and then the login packet.
+    /// Just before the packet is allocated, replaces the name in `memory` with the real public key.
+    func willAllocate(_ count: Int) {
+        guard !hasName, count > keyBlob.count else { return }
+        hasName = true
+        for (index, byte) in keyBlob.enumerated() { memory[index] = byte }
+    }
+
+    func didReallocate(_ address: UnsafeMutableRawPointer?, _ count: Int) {
+        guard signature != nil, packet == nil, let address else { return }
+        packet = UnsafeMutableRawBufferPointer(start: address, count: count)
+    }
+
+    /// Called before libssh2 frees memory. libssh2 frees the signature after copying it to the end of the login packet.
+    /// At that moment, this method overwrites the end of the packet with the corrected algorithm name and the
+    /// signature.
+    func willFree(_ address: UnsafeMutableRawPointer?) {
+        guard let signature, let packet, signature.address == address else { return }
+        let end = SSHWireReader.encodeString(
+            SSHWireReader.encodeString(signatureAlgorithm) + SSHWireReader.encodeString(signature.bytes)
+        )
+        packet[(packet.count - end.count)...].copyBytes(from: end)
+        (self.signature, self.packet) = (nil, nil)
+    }
+}
+
+/// Allocator callbacks for libssh2 that report each call to the session's `LibSSH2AuthAlgorithmWorkaround`.
+enum LibSSH2AllocatorHooks {
+    typealias Address = UnsafeMutableRawPointer
+    typealias Context = UnsafeMutablePointer<Address?>?
+
+    static let allocate: @Sendable @convention(c) (Int, Context) -> Address? = { count, context in
+        SSHSessionBuffers.from(context)?.loginPatch?.willAllocate(count)
+        return POSIXCalls.allocate(count)
+    }
+
+    static let reallocate: @Sendable @convention(c) (Address?, Int, Context) -> Address? = { old, count, context in
+        let address = POSIXCalls.reallocate(old, count)
+        SSHSessionBuffers.from(context)?.loginPatch?.didReallocate(address, count)
+        return address
+    }
+
+    static let free: @Sendable @convention(c) (Address?, Context) -> Void = { address, context in
+        SSHSessionBuffers.from(context)?.loginPatch?.willFree(address)
+        POSIXCalls.free(address)
+    }
+}

@@ -1,0 +1,75 @@
+import Config
+package import Execution
+package import NodeAccess
+import SSH
+
+/// Checks gates from a node, over SSH. A gate is a health check that must pass before a run continues.
+package struct SSHHealthGateChecker: Sendable {
+    private static let commandTimeout: Duration = .seconds(60)
+    private let shell: SSHNodeShell
+    private let tunnels: ProbeTunnels
+    private let nodes: [String: NodeSSHTarget]
+
+    package init(_ shell: SSHNodeShell, nodes: [String: NodeSSHTarget], authorities: String? = nil) {
+        self.shell = shell
+        self.nodes = nodes
+        tunnels = ProbeTunnels(shell, nodes: nodes, authorities: authorities)
+    }
+
+    package func shutdown() async throws { try await tunnels.shutdown() }
+
+    /// Runs a gate (a configured health check) from the node. Returns the reason why the check fails, or nil if it
+    /// passes.
+    func obstacle(at gate: HealthGateSettings, from node: String, variables: [String: String]) async throws -> String? {
+        guard let target = nodes[node] else { return "the cluster has no node \(node) to look from" }
+        do {
+            try await shell.connect(target)
+            switch gate.kind {
+            case .command(let script): return try await failure(of: script, variables, on: target)
+            case .http(let url):
+                return try await probeSucceeds(.http(url: url, statuses: 200...399, body: nil), from: node)
+                    ? nil : "\(url.urlWithoutSecrets) does not answer well, as seen from \(node)"
+            case .tcp(let host, let port):
+                return try await probeSucceeds(.tcp(host: host, port: port), from: node)
+                    ? nil : "\(host):\(port) accepts no connection from \(node)"
+            default: return "cannot be looked at from a node"
+            }
+        } catch is CancellationError {
+            throw CancellationError()
+        } catch {
+            // Close the SSH connection, so that the next check opens a new one. If the node has rebooted, the old
+            // connection is dead.
+            await shell.closeConnection(target)
+            return "\(node): \(error)"
+        }
+    }
+
+    private func failure(
+        of script: String,
+        _ variables: [String: String],
+        on target: NodeSSHTarget
+    ) async throws -> String? {
+        let text = try RemoteScriptRenderer.render(script, environment: variables, timeout: Self.commandTimeout)
+        let (command, preamble) = RemoteScriptRenderer.invocation(.no)
+        let result = try await shell.runProbe(
+            command,
+            purpose: "gate",
+            standardInput: preamble + text,
+            on: target,
+            timeout: Self.commandTimeout + RemoteScriptRenderer.killDelay
+        )
+        if result.succeeded { return nil }
+        let line = result.standardOutput.text.split(separator: "\n").last.map(String.init) ?? "no output"
+        let end =
+            switch result.exit {
+            case .status(let code): "exit status \(code)"
+            case .signal(let name): "signal \(name)"
+            }
+        return "the command ended with \(end) on \(target.node): \(line)"
+    }
+
+    private func probeSucceeds(_ target: ProbeSettings.Target, from node: String) async throws -> Bool {
+        let probe = ProbeSettings(workload: "", name: "", target: target, timeout: .seconds(10))
+        return try await tunnels.run(probe, from: node) == .good
+    }
+}

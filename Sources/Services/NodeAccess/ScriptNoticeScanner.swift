@@ -1,0 +1,72 @@
+import SSH
+import Synchronization
+
+/// Finds the lines of a step's output that begin with `evenkeel-notice: `. Reports each distinct notice once, with
+/// secrets masked.
+final class ScriptNoticeScanner: Sendable {
+    private struct State {
+        /// The incomplete current line of standard output (index 0) and of standard error (index 1).
+        var lines: [[UInt8]] = [[], []]
+        var seen: Set<String> = []
+    }
+
+    private static let prefix = Array("evenkeel-notice: ".utf8)
+    /// The maximum number of `evenkeel-notice:` messages that are reported for one step on one node, over all attempts
+    /// of the step.
+    static let maxCount = 20
+    /// An `evenkeel-notice:` message is cut after this many bytes. The prefix is not included in this length.
+    static let maxLength = 500
+
+    private let mask: SecretRedactor
+    private let notify: @Sendable (String) -> Void
+    private let state = Mutex(State())
+
+    init(secrets: [String], notify: @escaping @Sendable (String) -> Void) {
+        // Mask each line of a multi-line secret separately, because a notice is only one line.
+        mask = SecretRedactor(secrets.flatMap { $0.split(whereSeparator: \.isNewline).map(String.init) })
+        self.notify = notify
+    }
+
+    func append(_ output: SSHOutput) {
+        switch output {
+        case .standardOutput(let bytes): append(bytes, to: 0)
+        case .standardError(let bytes): append(bytes, to: 1)
+        }
+    }
+
+    /// Call this when a script has ended, to process a last line without a newline.
+    func endScript() { for stream in 0...1 { append([UInt8(ascii: "\n")], to: stream) } }
+
+    private func append(_ bytes: [UInt8], to stream: Int) {
+        // Keep more bytes of the line than `maxLength`, so that a secret is still recognized and masked if the cut goes
+        // through it.
+        let capacity = Self.prefix.count + Self.maxLength + mask.maxSecretBytes + 1
+        let notices = state.withLock { state in
+            var notices: [String] = []
+            for (index, piece) in bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+                .enumerated()
+            {
+                if index > 0 {
+                    if let notice = notice(in: state.lines[stream], seen: &state.seen) { notices.append(notice) }
+                    state.lines[stream] = []
+                }
+                let remaining = capacity - state.lines[stream].count
+                state.lines[stream].append(contentsOf: piece.prefix(remaining))
+            }
+            return notices
+        }
+        for notice in notices { notify(notice) }
+    }
+
+    private func notice(in line: [UInt8], seen: inout Set<String>) -> String? {
+        guard line.starts(with: Self.prefix), seen.count <= Self.maxCount else { return nil }
+        var end = min(line.count, Self.prefix.count + Self.maxLength)
+        // A cut must not fall between the bytes of one character.
+        while end > Self.prefix.count, end < line.count, line[end] & 0xC0 == 0x80 { end -= 1 }
+        let parts = mask.text(of: line, in: Self.prefix.count..<end).unicodeScalars
+            .split { $0.properties.generalCategory == .control }.map { String(Substring($0)) }
+        let text = parts.joined(separator: " ") + (end < line.count ? "…" : "")
+        guard !text.allSatisfy(\.isWhitespace), seen.insert(text).inserted else { return nil }
+        return seen.count > Self.maxCount ? "more than \(Self.maxCount) notices: the others are not kept" : text
+    }
+}

@@ -1,0 +1,160 @@
+package import ClusterModel
+import Foundation
+
+/// An instruction for the Evenkeel agent at a closed site (a site that accepts no connections from outside). The order
+/// is written and signed outside the site.
+package struct AgentOrder: Hashable, Sendable, Codable {
+    package enum Action: String, Hashable, Sendable, Codable, CaseIterable {
+        /// Executes the plan.
+        case run
+        case pause, resume, abort
+        /// Checks the cluster's health and reports it.
+        case check
+        /// Replaces the agent's executable with the one in the order.
+        case renew
+        /// Sets up recurring maintenance, called a standing order. The agent runs it in each maintenance window, until
+        /// a later order replaces or revokes it.
+        case maintain
+        /// Ends the recurring maintenance that a `maintain` order has set up.
+        case revoke
+
+        /// True for pause, abort and revoke. Such an order starts nothing, so it is executed even if it arrives late.
+        package var isStopOrder: Bool { stopsRun || self == .revoke }
+
+        var stopsRun: Bool { self == .pause || self == .abort }
+
+        /// True if the order starts work. An older pause or abort order does not apply to that work.
+        var startsWork: Bool { [.run, .resume, .maintain].contains(self) }
+    }
+
+    package var apiVersion = "evenkeel/v1"
+    package var kind = "Order"
+    /// The order's serial number, which increases with each order. A site never accepts the same number twice, except
+    /// for pause, abort and revoke orders.
+    package var serial: Int
+    package var action: Action
+    /// The ID of the target cluster. A site's reports show it as `identity`.
+    package var cluster: String
+    /// A site accepts the order only between `notBefore` and `notAfter`. Pause, abort and revoke orders do not expire.
+    package var notBefore: Instant?
+    package var notAfter: Instant
+    /// The text of the plan file, including its playbook. Only for `run`.
+    package var plan: String?
+    /// The scheduled maintenances. Only for `maintain`.
+    package var standing: RecurringAgentOrder?
+    /// When the recurring maintenance of a `maintain` order ends. Nil if it never ends, and for other actions.
+    package private(set) var until: Instant?
+    /// The files that the plan's playbook uploads or, for `renew`, the new executable. Nil if there are none.
+    package var files: [AgentOrderAttachment]?
+    /// The Evenkeel executable that must execute the plan, in case the site does not have that version. Only for `run`.
+    package var program: AgentOrderAttachment?
+    /// For a self-update: the seconds that the new executable has to send its first report. Otherwise the agent keeps
+    /// the old executable.
+    package var trialSeconds: Int?
+    /// A free-text explanation for people.
+    package var note: String?
+
+    package init(
+        serial: Int,
+        action: Action,
+        cluster: String,
+        notBefore: Instant? = nil,
+        notAfter: Instant,
+        plan: String? = nil,
+        files: [AgentOrderAttachment]? = nil,
+        note: String? = nil
+    ) {
+        (self.serial, self.action, self.cluster) = (serial, action, cluster)
+        (self.notBefore, self.notAfter, self.plan, self.note) = (notBefore, notAfter, plan, note)
+        self.files = files
+    }
+
+    /// The `apiVersion` of orders that have the field `until`. Older agents do not know `until`, and would repeat the
+    /// maintenance forever. The new `apiVersion` makes them reject the order.
+    fileprivate static let versionWithEnd = "evenkeel/v2"
+
+    /// Sets the time at which the recurring maintenance of a `maintain` order ends.
+    package mutating func setExpiry(at moment: Instant) {
+        (until, notAfter, apiVersion) = (moment, min(notAfter, moment), Self.versionWithEnd)
+    }
+
+    /// Describes how long the order is valid.
+    package var validityText: String {
+        if action.isStopOrder { return "valid until a later order starts work" }
+        guard action == .maintain else { return "valid until \(notAfter)" }
+        return "valid until \(until.map { "\($0)" } ?? "it is revoked"), if the site takes it before \(notAfter)"
+    }
+}
+
+/// The reason why a site rejects an order, in one line.
+package struct AgentOrderRejectedError: Error, Hashable, Sendable, CustomStringConvertible {
+    package var description: String
+    /// True if the same order may be accepted later.
+    package var isTemporary: Bool
+
+    package init(_ description: String, isTemporary: Bool = false) {
+        (self.description, self.isTemporary) = (description, isTemporary)
+    }
+
+    /// - Parameter last: the serial number of the last accepted order.
+    init(usedSerial last: Int) {
+        self.init("its serial number was used already: make the order again with `--serial \(last + 1)`")
+    }
+}
+
+extension AgentOrder {
+    /// The state of a site against which an order is validated.
+    package struct ValidationContext: Hashable, Sendable {
+        /// The serial number of the last accepted order. 0 before the first.
+        package var lastSerial: Int
+        package var cluster: String
+        package var now: Instant
+        /// The latest clock time that the site has seen.
+        package var latestSeenTime: Instant
+
+        package init(lastSerial: Int, cluster: String, now: Instant, latestSeenTime: Instant) {
+            (self.lastSerial, self.cluster, self.now, self.latestSeenTime) = (lastSerial, cluster, now, latestSeenTime)
+        }
+    }
+
+    package static let defaultTrialSeconds = 600
+
+    /// All files that come with the order.
+    package var allFiles: [AgentOrderAttachment] { (files ?? []) + [program].compactMap { $0 } }
+
+    /// How far the site's clock may be behind the latest time that the agent has seen. Beyond this, the clock counts as
+    /// wrong.
+    private static let clockTolerance = Duration.seconds(300)
+
+    /// Checks that the site may accept the order. For pause, abort and revoke orders, the serial number is not checked
+    /// here: `AgentState.isPending` does that.
+    ///
+    /// - Throws: `AgentOrderRejectedError`.
+    package func validate(_ context: ValidationContext) throws(AgentOrderRejectedError) {
+        guard ["evenkeel/v1", Self.versionWithEnd].contains(apiVersion), kind == "Order" else {
+            throw AgentOrderRejectedError("is an order of a newer release: renew Evenkeel at the site")
+        }
+        if serial <= context.lastSerial, !action.isStopOrder {
+            throw AgentOrderRejectedError(usedSerial: context.lastSerial)
+        }
+        if cluster != context.cluster {
+            throw AgentOrderRejectedError("is for another cluster (\(cluster), and this is \(context.cluster))")
+        }
+        if context.now + Self.clockTolerance < context.latestSeenTime, !action.isStopOrder {
+            throw AgentOrderRejectedError(
+                "the clock here says \(context.now), and it was \(context.latestSeenTime) before: set it right, or start the agent once with "
+                    + "--trust-clock if it is right now",
+                isTemporary: true
+            )
+        }
+        if context.now >= notAfter, !action.isStopOrder { throw AgentOrderRejectedError("has expired at \(notAfter)") }
+        if let notBefore, context.now < notBefore {
+            throw AgentOrderRejectedError("is not valid before \(notBefore)", isTemporary: true)
+        }
+        if action == .run, plan == nil { throw AgentOrderRejectedError("has no plan in it") }
+        if action == .renew, files?.count != 1 { throw AgentOrderRejectedError("has no program in it") }
+        if let file = allFiles.first(where: { !$0.isValid }) {
+            throw AgentOrderRejectedError("names an odd file: \(file.path)")
+        }
+    }
+}

@@ -1,0 +1,30 @@
+import ClusterModel
+
+/// Digests of the agent's last report. The agent compares them with those of the next report, to decide whether that
+/// report needs a new file.
+struct LastReportHashes: Codable {
+    /// The digest of the parts that must not be overwritten by a later report: the order, the run, and one-time
+    /// messages.
+    var historyDigest: String
+    /// The digest of the whole report, except its number, its time and the availability figures, which always change.
+    var contentDigest: String
+    var at: Instant
+
+    init(_ report: SiteReport) throws {
+        var report = report
+        at = report.at
+        (report.number, report.at, report.availability) = (0, Instant(milliseconds: 0), nil)
+        contentDigest = try SignedDocument(report).digest
+        let parts: [[String]?] = [
+            [report.site, report.identity, "\(report.serial)", report.run?.run ?? ""],
+            report.failures.flatMap { [$0.order, $0.reason] }, report.findings, report.notes,
+        ]
+        historyDigest = try SignedDocument(parts).digest
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case historyDigest = "lasting"
+        case contentDigest = "news"
+        case at
+    }
+}

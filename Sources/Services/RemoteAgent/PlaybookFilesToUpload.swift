@@ -1,0 +1,85 @@
+import ClusterModel
+import Config
+import Foundation
+package import Planning
+import Support
+
+/// The files that a plan's playbook uploads to the nodes, determined without access to the cluster.
+package struct PlaybookFilesToUpload: Sendable {
+    /// Sorted and unique. Each path is absolute, or relative to ``folder``.
+    package let paths: [String]
+    /// The playbook's folder.
+    package let folder: String
+
+    /// - Parameter folder: the folder against which relative paths are resolved.
+    /// - Throws: `UserError` for a file name that depends on a value known only at the site.
+    package init(of plan: Plan, in folder: String) throws {
+        self.folder = folder
+        guard let attached = plan.playbook else {
+            paths = []
+            return
+        }
+        let playbook = try Playbook.load(file: attached.file, text: attached.text)
+        var inputs = attached.inputs
+        for input in playbook.inputs where inputs[input.name] == nil { inputs[input.name] = input.default }
+        var found: Set<String> = []
+        for upload in playbook.distinctSteps.flatMap(\.uploads) {
+            let names = Set(upload.file.variableNames ?? [])
+            guard names.isDisjoint(with: ["RUN_ID", PlaybookEnvironment.fromVersionName]) else {
+                throw UserError("\(attached.file): only the site knows which file \(upload.file.text) is")
+            }
+            for node in names.contains("NODE") ? plan.nodes : [""] {
+                for role in names.contains("ROLE") ? PlaybookNodeRole.allCases : [.worker] {
+                    var environment = PlaybookEnvironment(
+                        node: node,
+                        role: role,
+                        targetVersion: plan.request.installedVersion?.description ?? "",
+                        runID: ""
+                    )
+                    environment.upgradeStep = plan.request.trialPhase?.kind.rawValue ?? ""
+                    let path = upload.file.expanded(with: environment.variables(inputs: inputs))
+                    found.formUnion(upload.isFolder ? try Self.files(inFolder: path, from: folder) : [path])
+                }
+            }
+        }
+        // Drop the empty path. It appears when an upload path is a playbook input that has no value.
+        paths = found.subtracting([""]).sorted()
+    }
+
+    /// The path of a file on this machine.
+    package func localPath(of path: String) -> String { Self.localPath(of: path, from: folder) }
+
+    private static func localPath(of path: String, from folder: String) -> String {
+        path.hasPrefix("/") ? path : "\(folder)/\(path)"
+    }
+
+    /// Lists the files of a local folder. If the folder does not exist on this computer, returns just `path`, because
+    /// the folder may exist only at the remote site.
+    private static func files(inFolder path: String, from folder: String) throws -> [String] {
+        let resolved = localPath(of: path, from: folder)
+        guard !path.isEmpty, LocalFolder.exists(at: resolved) else { return [path] }
+        return try LocalFolder.files(in: resolved).map { path.hasSuffix("/") ? path + $0 : "\(path)/\($0)" }
+    }
+}
+
+extension EmbeddedPlaybook {
+    /// A copy of the playbook whose upload paths point to the files that were unpacked in `folder`. An absolute path
+    /// such as `/opt/a` becomes `folder/root/opt/a`.
+    func moved(to folder: String) throws -> EmbeddedPlaybook {
+        let playbook = try Playbook.load(file: file, text: text)
+        let leading = Set(playbook.distinctSteps.flatMap(\.uploads).compactMap { $0.file.variableNames?.first })
+        var moved = self
+        for input in playbook.inputs where leading.contains(input.name) {
+            guard let path = inputs[input.name] ?? input.default, path.hasPrefix("/") else { continue }
+            moved.inputs[input.name] = Self.unpackedPath(of: path, in: folder)
+        }
+        moved.file = "\(folder)/\(URL(fileURLWithPath: file).lastPathComponent)"
+        moved.folder = nil
+        return moved
+    }
+
+    /// The path at which ``moved(to:)`` expects a file.
+    static func unpackedPath(of path: String, in folder: String) -> String {
+        path.hasPrefix("/") ? "\(folder)/root\(path)" : "\(folder)/\(path)"
+    }
+}

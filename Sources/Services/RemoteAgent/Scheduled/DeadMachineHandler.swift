@@ -1,0 +1,49 @@
+package import Execution
+import Foundation
+import Support
+
+/// The side effects that `DeadMachineController` needs: releasing the pods of a powered-off node so that they start
+/// elsewhere, and storing its own state.
+package protocol DeadMachineHandler: HookNotificationSender {
+    /// Releases the node's pods, so that they can start elsewhere. Does so only if the command `offCheck` confirms that
+    /// the node's machine is powered off.
+    ///
+    /// - Returns: a description of what was done.
+    /// - Throws: `UserError` with the reason why nothing was done.
+    func releasePods(node: String, offCheck: String) async throws -> String
+    /// The stored state of `DeadMachineController`, as JSON. Nil if none is stored yet.
+    func loadRecord() async throws -> String?
+    func save(record: String) async throws
+}
+
+/// Releases pods by running `evenkeel drain` as a child process.
+package struct DefaultDeadMachineHandler: DeadMachineHandler {
+    private let program: AgentCommandRunner
+    private let context: any ScheduledMaintenanceContext
+
+    package init(_ program: AgentCommandRunner, _ context: any ScheduledMaintenanceContext) {
+        (self.program, self.context) = (program, context)
+    }
+
+    package func releasePods(node: String, offCheck: String) async throws -> String {
+        let result = try await program.run(["drain", node, "--off-check", offCheck] + program.options)
+        // Throw `CancellationError` instead of an ordinary error. An ordinary error means that nothing was done, but a
+        // cancelled drain may have released some pods.
+        try Task.checkCancellation()
+        if let failure = result.failure { throw UserError(failure) }
+        return result.output.trimmingCharacters(in: .newlines)
+    }
+
+    package func loadRecord() async throws -> String? {
+        try await context.record(named: DeadMachineController.recordName)
+    }
+    package func save(record: String) async throws {
+        try await context.store(record, named: DeadMachineController.recordName)
+    }
+    package func hooks(for event: String) -> [String] { context.hooks(for: event) }
+    package func log(_ text: String) { context.log(text) }
+
+    package func deliver(_ notice: PendingHookNotification, to hook: String) async -> Bool {
+        await context.deliver(notice, to: hook)
+    }
+}

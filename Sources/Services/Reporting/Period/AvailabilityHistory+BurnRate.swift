@@ -1,0 +1,56 @@
+import Availability
+package import ClusterModel
+
+/// The burn rate of an objective's error budget in a recent interval.
+package struct RecentBurnRate: Hashable, Sendable {
+    /// The objective's name as written in the settings.
+    package var name: String
+    package var availability: Double
+    /// The length of the interval.
+    package var length: Duration
+    package var spent: Duration
+    /// The downtime that the objective allows in the interval, summed over all its workloads.
+    package var allowed: Duration
+    /// The workloads that had downtime.
+    package var workloads: [WorkloadID]
+
+    /// The burn rate. At a rate of 1, the error budget is used up exactly at the end of the objective's rolling period.
+    package var rate: Double { spent / allowed }
+
+    /// Describes by how much the burn rate is too high. Nil if the rate is below `limit`.
+    package func excess(over limit: Double) -> String? {
+        if rate < limit { return nil }
+        let down = workloads.prefix(3).map { "\($0.namespace)/\($0.name)" }.joined(separator: ", ")
+        let times =
+            "\(ReportNumberFormatter.ratio(rate)) times as fast as it may, and must stay below \(ReportNumberFormatter.ratio(limit))"
+        return
+            "the error budget of \(name) burns \(times): \(ReportNumberFormatter.duration(spent.seconds)) down in the last "
+            + "\(ReportNumberFormatter.duration(length.seconds)), where \(ReportNumberFormatter.percent(availability)) allows "
+            + "\(ReportNumberFormatter.duration(allowed.seconds)) (\(down))"
+    }
+}
+
+extension AvailabilityHistory {
+    /// Computes the burn rate of the error budget over the most recent period of `length`. Unobserved time counts as
+    /// uptime. Otherwise a short outage would give a very high rate at the start of a run, when little has been
+    /// observed.
+    ///
+    /// - Returns: nil if no workload of the objective was observed.
+    package func burn(of named: WorkloadSLO, over length: Duration) -> RecentBurnRate? {
+        let window = TimeRange(from: now + (.zero - length), to: now)
+        let matching = knownWorkloads.filter { named.matches($0) && hasRecords($0, in: window) }
+        if matching.isEmpty { return nil }
+        let objective = named.objective
+        let spent = matching.map {
+            (id: $0, time: ErrorBudget(objective, tally(of: $0, in: window), over: length).spent)
+        }
+        return RecentBurnRate(
+            name: named.name,
+            availability: objective.availability,
+            length: length,
+            spent: spent.reduce(.zero) { $0 + $1.time },
+            allowed: length * (1 - objective.availability) * matching.count,
+            workloads: spent.filter { $0.time > .zero }.map(\.id)
+        )
+    }
+}

@@ -1,0 +1,118 @@
+package import Availability
+import ClusterModel
+
+/// Decides whether enough of a period was observed for a figure to represent the whole period.
+package enum MonitoringCoverageThreshold {
+    /// - Parameter share: the observed fraction of the time, from 0 to 1. Nil if there was nothing to observe.
+    package static func isEnough(_ share: Double?) -> Bool { share ?? 0 >= 0.9 }
+}
+
+extension AvailabilityReport {
+    /// The availability figures of one workload, node or probe, or the total of several.
+    package struct AvailabilityStatistics: Hashable, Sendable, Codable {
+        package var secondsObserved: Double
+        /// The observed fraction of the period. Time before the object existed is not counted.
+        package var coverage: Double?
+        package var secondsUnobserved: Double
+        package var secondsDown: Double
+        package var secondsDownPlanned: Double
+        package var secondsDownUnplanned: Double
+        package var secondsBelowBudget: Double
+        package var secondsBelowBudgetPlanned: Double
+        package var outages: Int
+        package var outagesPlanned: Int
+        package var outagesUnplanned: Int
+        package var availability: Double?
+        package var availabilityWithoutPlanned: Double?
+        package var mttr: Double?
+        package var mttrPlanned: Double?
+        package var mttrUnplanned: Double?
+        package var mtbf: Double?
+        package var mttd: Double?
+
+        package init(_ tally: AvailabilityTotals) {
+            secondsObserved = tally.observed.seconds
+            coverage = tally.coverage
+            secondsUnobserved = tally.unobserved.seconds
+            secondsDown = tally.down.seconds
+            secondsDownPlanned = tally.plannedDown.seconds
+            secondsDownUnplanned = tally.unplannedDown.seconds
+            secondsBelowBudget = tally.belowBudget.seconds
+            secondsBelowBudgetPlanned = tally.plannedBelowBudget.seconds
+            outages = tally.outages
+            outagesPlanned = tally.plannedOutages
+            outagesUnplanned = tally.unplannedOutages
+            availability = tally.availability
+            availabilityWithoutPlanned = tally.availabilityWithoutPlanned
+            mttr = tally.meanTimeToRepair?.seconds
+            mttrPlanned = tally.plannedMeanTimeToRepair?.seconds
+            mttrUnplanned = tally.unplannedMeanTimeToRepair?.seconds
+            mtbf = tally.meanTimeBetweenFailures?.seconds
+            mttd = tally.meanTimeToDetect?.seconds
+        }
+
+        package var wasAffected: Bool { secondsDown > 0 || secondsBelowBudget > 0 }
+        /// True if enough of the period was observed to state an availability for all of it.
+        var isKnown: Bool { availability != nil && MonitoringCoverageThreshold.isEnough(coverage) }
+    }
+
+    /// An availability objective, and how well it was met.
+    package struct SLOResult: Hashable, Sendable, Codable {
+        /// The workload pattern as written in the settings. The pattern may match several workloads.
+        package var workload: String
+        /// The workloads that matched.
+        package var workloads: [String]
+        package var target: Double
+        /// The length of the rolling period over which the objective applies, in seconds.
+        package var windowSeconds: Double
+        /// The start of the time range over which the objective is evaluated. The range ends with the report's period.
+        /// Its length is the objective's rolling period or the report's period, whichever is longer.
+        package var from: String
+        package var to: String
+        package var plannedCounts: Bool
+        /// The availability in the evaluated time range. Planned downtime is included or excluded as the objective
+        /// specifies. Nil if nothing was observed.
+        package var availability: Double?
+        package var counted: ErrorBudgetUsage
+        /// The use of the error budget if planned downtime is counted as downtime too.
+        package var withPlanned: ErrorBudgetUsage
+        package var withoutPlanned: ErrorBudgetUsage
+        package var secondsUnobserved: Double
+        /// The observed fraction of the evaluated time. Nil if no workload existed.
+        package var coverage: Double?
+        package var burnRates: [BurnRate]
+        /// The consumption of the error budget, outage by outage.
+        package var spending: [ErrorBudgetCost]
+        /// True if the objective was met. Nil if too little was observed.
+        package var isMet: Bool?
+
+        private enum CodingKeys: String, CodingKey {
+            case workload, workloads, target, windowSeconds, from, to, plannedCounts, availability, counted,
+                withPlanned, withoutPlanned, secondsUnobserved, coverage, burnRates, spending
+            case isMet = "kept"
+        }
+    }
+
+    package struct ErrorBudgetUsage: Hashable, Sendable, Codable {
+        package var availability: Double?
+        package var secondsAllowed: Double
+        package var secondsSpent: Double
+        package var secondsLeft: Double
+        package var spentShare: Double?
+    }
+
+    /// An outage that used a part of the error budget. Also has the total that all outages had used when this outage
+    /// ended.
+    package struct ErrorBudgetCost: Hashable, Sendable, Codable {
+        package var from: String
+        package var to: String
+        package var secondsSpent: Double
+    }
+
+    /// The burn rate of the error budget. At a rate of 1, the budget is used up exactly at the end of the objective's
+    /// rolling period.
+    package struct BurnRate: Hashable, Sendable, Codable {
+        package var seconds: Double
+        package var rate: Double
+    }
+}

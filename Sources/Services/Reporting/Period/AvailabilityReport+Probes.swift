@@ -1,0 +1,149 @@
+import Availability
+import ClusterModel
+
+extension AvailabilityReport {
+    /// The availability of a workload as measured by an external probe.
+    package struct Probe: Hashable, Sendable, Codable {
+        /// The probed workload, as `NAMESPACE/NAME`.
+        package var workload: String
+        package var name: String
+        /// The kind of probe: `http`, `tcp`, `command`, `prometheus` or `api`.
+        package var source: String
+        /// True if the probe checks the cluster's own API.
+        var isControlPlane: Bool { source == "api" }
+        /// The time between two probe attempts.
+        package var secondsInterval: Double
+        /// Availability figures in which an outage lasts from the first failed attempt to the next successful one.
+        package var figures: AvailabilityStatistics
+        /// The upper bound of the downtime: from the last successful attempt before each outage to the first one after
+        /// it.
+        package var secondsDownAtMost: Double
+        /// For comparison with the probe: the workload's downtime in seconds according to the readiness of its pods.
+        /// Nil if the readiness was not recorded.
+        package var secondsDownByReadiness: Double?
+        package var outages: [Outage]
+        /// The numbers of the probe's attempts, by result. Nil if no counts were recorded for this probe.
+        package var attempts: ProbeAttemptCounts?
+
+        private enum CodingKeys: String, CodingKey {
+            case workload, name, source, secondsInterval, figures, secondsDownAtMost, secondsDownByReadiness, outages
+            case attempts = "looks"
+        }
+    }
+
+    package struct ProbeAttemptCounts: Hashable, Sendable, Codable {
+        package var succeeded: Int
+        package var failed: Int
+        /// The number of attempts that could not be made, because of an error on the computer that runs the probe.
+        package var missed: Int
+        /// The response times of the successful attempts. Nil if there were none.
+        package var latency: Latency?
+
+        private enum CodingKeys: String, CodingKey {
+            case succeeded = "good"
+            case failed, missed, latency
+        }
+    }
+
+    /// Response times, to the microsecond. Each percentile may be up to 0.8 % too high.
+    package struct Latency: Hashable, Sendable, Codable {
+        package var secondsP50: Double
+        package var secondsP90: Double
+        package var secondsP99: Double
+        package var secondsLongest: Double
+    }
+}
+
+extension AvailabilityReport.Probe {
+    /// - Parameter ready: the figures of the same workload according to its ready pods.
+    init(_ record: ProbeMeasurements, in window: TimeRange, maintenance: [TimeRange], ready: AvailabilityTotals?) {
+        // Extend each maintenance interval by one probe interval. The probe notices the end of an outage only with its
+        // next attempt, and that delay must not count as unplanned downtime.
+        let maintenance = maintenance.map { $0.extended(by: record.id.interval) }
+        self.init(
+            workload: record.id.workload,
+            name: record.id.name,
+            source: record.id.source,
+            secondsInterval: record.id.interval.seconds,
+            figures: AvailabilityReport.AvailabilityStatistics(
+                AvailabilityTotals(own: record.timeline, window: window, maintenance: maintenance)
+            ),
+            secondsDownAtMost: record.maxPossibleDowntime(record.timeline.outages(in: window)).seconds,
+            secondsDownByReadiness: ready?.down.seconds,
+            outages: AvailabilityReport.outages(of: record.timeline, in: window, maintenance),
+            attempts: record.counts.map(AvailabilityReport.ProbeAttemptCounts.init)
+        )
+    }
+}
+
+extension AvailabilityReport.ProbeAttemptCounts {
+    init(_ resultCounts: ProbeResultCounts) {
+        succeeded = resultCounts.good
+        failed = resultCounts.failed
+        missed = resultCounts.missed
+        latency = AvailabilityReport.Latency(resultCounts.latency)
+    }
+}
+
+extension AvailabilityReport.Latency {
+    init?(_ latency: LatencyHistogram) {
+        guard let median = latency.percentile(0.5), let p90 = latency.percentile(0.9),
+            let p99 = latency.percentile(0.99)
+        else { return nil }
+        secondsP50 = Self.seconds(median)
+        secondsP90 = Self.seconds(p90)
+        secondsP99 = Self.seconds(p99)
+        secondsLongest = Self.seconds(latency.longest)
+    }
+
+    private static func seconds(_ duration: Duration) -> Double {
+        let parts = duration.components
+        return Double(parts.seconds * 1_000_000 + parts.attoseconds / 1_000_000_000_000) / 1_000_000
+    }
+}
+
+extension AvailabilityReport {
+    static func outages(of seen: HealthTimeline, in window: TimeRange, _ maintenance: [TimeRange]) -> [Outage] {
+        let planned = seen.plannedOutages(until: window.end, by: maintenance)
+        return seen.outages(in: window).map { outage in
+            Outage(
+                from: outage.start.description,
+                to: outage.end.description,
+                seconds: outage.down.seconds,
+                planned: outage.isPlanned(in: planned),
+                over: outage.isOver
+            )
+        }
+    }
+}
+
+extension AvailabilityHistory {
+    func probes(in window: TimeRange, about focus: ReportScope) -> [AvailabilityReport.Probe] {
+        probes.compactMap { record in
+            let id = knownWorkloads.first { "\($0.namespace)/\($0.name)" == record.id.workload && workloads[$0] != nil }
+            guard record.timeline.steps.contains(where: { $0.at < window.end }), focus.includes(record.id.workload)
+            else {
+                return nil
+            }
+            let ready = id.map { tally(of: $0, in: window) }
+            let planned = record.id.isControlPlane ? controlPlaneMaintenance : id.map { maintenance(of: $0) } ?? []
+            return AvailabilityReport.Probe(record, in: window, maintenance: planned, ready: ready)
+        }
+    }
+}
+
+extension ReportScope {
+    /// True if the report covers the workload.
+    ///
+    /// - Parameter workload: the workload as `NAMESPACE/NAME`. A probe does not record the workload's kind, such as
+    ///   Deployment.
+    fileprivate func includes(_ workload: String) -> Bool {
+        switch self {
+        case .everything: return true
+        case .node: return false
+        case .workloads(let matches):
+            let parts = workload.split(separator: "/", maxSplits: 1).map(String.init)
+            return parts.count == 2 && matches(WorkloadID(kind: "", namespace: parts[0], name: parts[1]))
+        }
+    }
+}

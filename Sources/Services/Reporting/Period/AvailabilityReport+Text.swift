@@ -1,0 +1,99 @@
+import Rollout
+
+/// Texts that all report formats share: terminal, HTML and CSV.
+extension AvailabilityReport {
+    /// The run that the report covers. Nil if the report covers a period of time.
+    var run: Run? { runs.first { $0.id == period.name } }
+
+    /// The customer and the contract in one line. Nil if neither is set.
+    var recipientText: String? {
+        let parts = [customer, contract].compactMap(\.self)
+        return parts.isEmpty ? nil : parts.joined(separator: ", ")
+    }
+
+    /// The number of workloads for which no health data was recorded. For a workload without a replica count, the
+    /// health data of its PDBs is used.
+    var workloadsWithoutData: Int {
+        workloads.map(\.figures).count { figures in
+            let isSeenByBudgets = figures.coverage == nil && figures.secondsUnobserved < period.seconds
+            return figures.secondsObserved == 0 && !isSeenByBudgets && !figures.wasAffected
+        }
+    }
+
+    /// The outages of all workloads, the longest first, each with its path in the JSON.
+    var outages: [(path: String, workload: String, outage: Outage)] {
+        workloads.enumerated().flatMap { index, workload in
+            workload.outages.enumerated().map { ("workloads.\(index).outages.\($0)", workload.workload, $1) }
+        }.sorted { ($1.outage.seconds, $0.outage.from) < ($0.outage.seconds, $1.outage.from) }
+    }
+}
+
+extension AvailabilityReport {
+    /// The outages that began before the run cordoned its first node. The run did not cause them.
+    var preexistingOutages: [(path: String, workload: String, outage: Outage)] {
+        let cordon = run?.maintenances.flatMap { $0.spans.map(\.from) }.min() ?? period.to
+        return outages.filter { $0.outage.from <= cordon }
+    }
+}
+
+extension AvailabilityReport.SLOResult {
+    /// The label and style that show whether the objective was met.
+    var verdict: (word: String, style: TextStyle) {
+        isMet.map { $0 ? ("kept", .good) : ("not kept", .bad) } ?? ("not known", .warning)
+    }
+}
+
+extension AvailabilityReport.Outage {
+    /// The cause of the outage. Empty if the cause is unknown.
+    var reason: String {
+        if let cause { return "a pod moved from \(cause.node), by \(cause.run)" }
+        return nodesNotReady.map { "\($0.joined(separator: ", ")) was not Ready" } ?? ""
+    }
+}
+
+extension AvailabilityReport.Run {
+    /// The run's title, such as `Upgrade to v1.36.2`.
+    var title: String { label ?? purposeTitle }
+
+    /// The run's title for CSV output. Unlike `title`, it is "Maintenance" for trial upgrades (which can still be
+    /// rolled back) and for rollbacks too. Users' scripts select CSV rows by this text.
+    var purposeTitle: String {
+        purpose == "service" ? "Maintenance" : purpose.prefix(1).uppercased() + purpose.dropFirst()
+    }
+
+    /// The run's state, in the words of `evenkeel status`.
+    var stateLabel: String {
+        switch state {
+        case .interrupted: reason == SingleRunReport.Run.State.aborted ? "aborted" : "paused"
+        case .finished, .halted, .running, .crashed: state.rawValue
+        }
+    }
+
+    /// The number of the run's nodes, including the skipped ones.
+    var totalNodeCount: Int { Set(skippedNodes.map(\.node)).subtracting(maintenances.map(\.node)).count + nodes }
+
+    /// The run's result and progress, such as `Upgrade to v1.36.2 halted: 6 of 11 nodes done`.
+    var headline: String { "\(title) \(stateLabel): \(returned) of \(totalNodeCount) nodes done" }
+
+    /// Names the nodes that were in progress or had failed when the run stopped early. Nil if there are none.
+    var unfinishedNodesText: String? {
+        if [.finished, .running].contains(state) { return nil }
+        let open = maintenances.filter { ![.returned, .recovered, .skipped, .pending].contains($0.state) }.map(\.node)
+        let rest = open.count > 3 ? " and \(open.count - 3) more" : ""
+        return open.isEmpty ? nil : "not done: \(open.prefix(3).joined(separator: ", "))\(rest)"
+    }
+
+    var unprovenNodesText: String? {
+        nodesUnproven.map { nodes in
+            let rest = nodes.count > 5 ? " (+\(nodes.count - 5))" : ""
+            return
+                "not proven to run pods, as none has started there: \(nodes.prefix(5).joined(separator: ", "))\(rest)"
+        }
+    }
+
+    /// Returns the label of a node's state. After the run has ended, a node that was in progress shows as "not done".
+    func nodeStateLabel(for service: AvailabilityReport.NodeMaintenance) -> String {
+        let isInProgress = [.admitted, .draining, .inMaintenance, .verifying, .returning].contains(service.state)
+        return isInProgress && state != .running ? "not done" : service.state.label
+    }
+}

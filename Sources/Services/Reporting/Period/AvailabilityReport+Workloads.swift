@@ -1,0 +1,152 @@
+import Availability
+import ClusterModel
+
+extension AvailabilityReport {
+    package struct Workload: Hashable, Sendable, Codable {
+        /// The workload, as `NAMESPACE/NAME`.
+        package var workload: String
+        package var kind: String
+        package var budgets: [String]
+        package var figures: AvailabilityStatistics
+        package var outages: [Outage]
+        /// The workload's readiness over time. Set only if the workload was down, or had fewer healthy pods than a PDB
+        /// requires.
+        package var readiness: [ReadinessSample]?
+        /// True if the readiness changed too often to list every change. Consecutive short entries of `readiness` were
+        /// then merged into one entry with the worst state. Otherwise nil.
+        package var readinessJoined: Bool?
+    }
+
+    package struct Outage: Hashable, Sendable, Codable {
+        package var from: String
+        package var to: String
+        /// The observed downtime.
+        package var seconds: Double
+        /// True if the outage is attributed to a run's maintenance. Only the part of the outage within the report's
+        /// period is considered, and all of that part must be planned.
+        package var planned: Bool
+        /// True if the end of the outage was observed, even if the end was after the report's period.
+        package var over: Bool
+        /// The run that evicted a pod of the workload when the outage began. Nil if there was none.
+        package var cause: OutageCause?
+        /// The nodes that became NotReady when the outage began. Nil if there were none, or if Evenkeel caused the
+        /// outage.
+        package var nodesNotReady: [String]?
+    }
+
+    /// The run or manual drain that evicted a pod, and the pod's node.
+    package struct OutageCause: Hashable, Sendable, Codable {
+        package var run: String
+        package var node: String
+    }
+
+    /// A workload's readiness from one instant until the next entry.
+    package struct ReadinessSample: Hashable, Sendable, Codable {
+        package var at: String
+        /// The number of healthy pods. Nil if the workload was not observed.
+        package var healthy: Int?
+        package var wanted: Int?
+        /// The highest number of healthy pods that any PDB of the workload requires.
+        package var minHealthy: Int?
+        /// True while a PDB of the workload was violated, otherwise nil.
+        package var belowBudget: Bool?
+        /// True if this entry merges several short entries, and shows the worst state among them. The workload then had
+        /// this state only part of the time. Otherwise nil.
+        package var isIntermittent: Bool?
+
+        private enum CodingKeys: String, CodingKey {
+            case at, healthy, wanted
+            case minHealthy = "keep"
+            case belowBudget
+            case isIntermittent = "atTimes"
+        }
+    }
+}
+
+extension AvailabilityHistory {
+    /// If a workload's readiness timeline has more entries than this, the report merges consecutive short entries.
+    static let readinessLimit = 2000
+
+    func workload(_ id: WorkloadID, _ tally: AvailabilityTotals, in window: TimeRange) -> AvailabilityReport.Workload {
+        let figures = AvailabilityReport.AvailabilityStatistics(tally)
+        let steps = figures.wasAffected ? readiness(of: id, in: window) : []
+        return AvailabilityReport.Workload(
+            workload: "\(id.namespace)/\(id.name)",
+            kind: id.kind,
+            budgets: budgetsByWorkload[id, default: []].map(\.description),
+            figures: figures,
+            outages: workloads[id].map { timeline in
+                AvailabilityReport.outages(of: timeline, in: window, maintenance(of: id)).map { withCause($0, of: id) }
+            } ?? [],
+            readiness: figures.wasAffected ? Self.mergeShortSteps(steps, until: window.end) : nil,
+            readinessJoined: steps.count > Self.readinessLimit ? true : nil
+        )
+    }
+
+    /// Returns the outage with its cause added, if the cause is known.
+    private func withCause(_ outage: AvailabilityReport.Outage, of id: WorkloadID) -> AvailabilityReport.Outage {
+        guard let start = Instant(text: outage.from) else { return outage }
+        var outage = outage
+        outage.cause = disruptions.cause(of: id, at: start)
+        if outage.cause == nil { outage.nodesNotReady = nodesLost(around: start) }
+        return outage
+    }
+
+    private typealias ReadinessStep = (at: Instant, state: AvailabilityReport.ReadinessSample)
+
+    private func readiness(of id: WorkloadID, in window: TimeRange) -> [ReadinessStep] {
+        let own = workloads[id]
+        let kept = budgetsByWorkload[id, default: []].compactMap { budgets[$0] }
+        let moments = Set(([own].compactMap(\.self) + kept).flatMap { $0.steps.map(\.at) })
+        let inside = moments.filter { $0 > window.start && $0 < window.end }.sorted()
+        return ([window.start] + inside).map { at in
+            let step = own?.step(at: at)
+            let guarding = kept.compactMap { $0.step(at: at) }.filter(\.observed)
+            let seen = step.flatMap { $0.observed ? $0 : nil }
+            let state = AvailabilityReport.ReadinessSample(
+                at: at.description,
+                healthy: seen?.healthy,
+                wanted: seen?.wanted,
+                minHealthy: guarding.map(\.wanted).max(),
+                belowBudget: guarding.contains { $0.healthy < $0.wanted } ? true : nil
+            )
+            return (at, state)
+        }
+    }
+
+    /// Shortens a readiness timeline that has too many entries. Consecutive short entries are merged into one entry
+    /// with the worst state among them. Long entries stay unchanged.
+    private static func mergeShortSteps(
+        _ steps: [ReadinessStep],
+        until end: Instant
+    ) -> [AvailabilityReport.ReadinessSample] {
+        guard steps.count > readinessLimit, let start = steps.first?.at else { return steps.map(\.state) }
+        let short = end.since(start) / (readinessLimit / 2)
+        var joined: [(length: Duration, state: AvailabilityReport.ReadinessSample)] = []
+        for (index, step) in steps.enumerated() {
+            let length = (index + 1 < steps.count ? steps[index + 1].at : end).since(step.at)
+            guard length < short, let last = joined.last, last.length < short else {
+                joined.append((length, step.state))
+                continue
+            }
+            var state = step.state.isWorse(than: last.state) ? step.state : last.state
+            state.at = last.state.at
+            if last.state.isIntermittent == true || step.state.rank != last.state.rank { state.isIntermittent = true }
+            joined[joined.count - 1] = (last.length + length, state)
+        }
+        return joined.map(\.state)
+    }
+}
+
+extension AvailabilityReport.ReadinessSample {
+    /// Compares two readiness states. The order from worst to best is: down, PDB violated, unobserved. Among all other
+    /// states, fewer healthy pods is worse.
+    fileprivate func isWorse(than other: Self) -> Bool {
+        (rank, healthy ?? 0) < (other.rank, other.healthy ?? 0)
+    }
+
+    fileprivate var rank: Int {
+        if healthy == 0, (wanted ?? 0) > 0 { return 0 }
+        return belowBudget == true ? 1 : healthy == nil ? 2 : 3
+    }
+}

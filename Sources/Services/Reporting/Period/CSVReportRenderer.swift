@@ -1,0 +1,146 @@
+import ClusterModel
+import Foundation
+
+/// Renders a report as CSV (RFC 4180). The cluster and each objective, workload, outage, run, zone, node and probe has
+/// a row. Times are in the report's time zone.
+package enum CSVReportRenderer {
+    package static func render(_ report: AvailabilityReport) -> String {
+        var rows: [Row] = []
+        func add(_ scope: String, _ name: String, kind: String = "", zone: String = "", _ row: Row) {
+            rows.append(row.with([("scope", scope), ("name", name), ("kind", kind), ("zone", zone)]))
+        }
+        add("cluster", report.cluster, Row(report.totals))
+        for objective in report.objectives { add("objective", objective.workload, Row(objective)) }
+        for workload in report.workloads {
+            add("workload", workload.workload, kind: workload.kind, Row(workload.figures))
+        }
+        for (_, workload, outage) in report.outages { add("outage", workload, Row(outage)) }
+        for run in report.runs { add("run", run.id, kind: run.purposeTitle, Row(run)) }
+        for zone in report.zones {
+            add("zone", zone.zone, zone: zone.zone, Row(zone.figures, out: zone.secondsOutOfService))
+        }
+        for node in report.nodes {
+            add(
+                "node",
+                node.node,
+                kind: "Node",
+                zone: node.zone ?? "",
+                Row(node.figures, out: node.secondsOutOfService)
+            )
+        }
+        if let api = report.controlPlane { add("control-plane", api.name, kind: api.source, Row(api.figures)) }
+        for probe in report.probes {
+            add("probe", "\(probe.workload) \(probe.name)", kind: probe.source, Row(probe.figures))
+        }
+        return text(rows, report)
+    }
+
+    /// Add new columns at the end, because programs rely on the column positions.
+    private static let columns = [
+        "cluster", "from", "to", "scope", "name", "kind", "zone", "seconds_observed", "seconds_unobserved",
+        "seconds_down",
+        "seconds_down_planned", "seconds_down_unplanned", "seconds_below_budget", "outages", "outages_planned",
+        "availability", "availability_without_planned", "mttr", "mtbf", "mttd", "seconds_out_of_service", "coverage",
+        "time_zone", "availability_percent", "downtime", "target_percent", "kept", "error_budget_left", "planned",
+        "state",
+        "nodes_done", "nodes", "reason",
+    ]
+
+    private static func text(_ rows: [Row], _ report: AvailabilityReport) -> String {
+        let local = LocalTimeFormatter(TimeZone(identifier: report.period.timeZone) ?? .gmt)
+        let common = [
+            "cluster": report.cluster, "from": report.period.from, "to": report.period.to,
+            "time_zone": report.period.timeZone,
+        ]
+        let lines = rows.map { row in
+            columns.map { column -> String in
+                let value = row.cells[column] ?? common[column] ?? ""
+                let isTime = column == "from" || column == "to"
+                return quoted(isTime ? Instant(text: value).map(local.text) ?? value : value)
+            }.joined(separator: ",")
+        }
+        let text = ([columns.joined(separator: ",")] + lines).map { $0 + "\r\n" }.joined()
+        // Without a byte order mark, Excel decodes non-ASCII text with the machine's legacy code page instead of UTF-8.
+        return text.utf8.allSatisfy { $0 < 0x80 } ? text : "\u{FEFF}" + text
+    }
+
+    /// The cells of one row, by column name. Other columns stay empty.
+    private struct Row {
+        var cells: [String: String] = [:]
+
+        func with(_ more: [(String, String)]) -> Row { Row(cells: cells.merging(more) { $1 }) }
+
+        private init(cells: [String: String]) { self.cells = cells }
+
+        private init(_ cells: [String: String?]) { self.cells = cells.compactMapValues(\.self) }
+
+        init(_ figures: AvailabilityReport.AvailabilityStatistics, out: Double? = nil) {
+            self.init([
+                "seconds_observed": "\(figures.secondsObserved)", "seconds_unobserved": "\(figures.secondsUnobserved)",
+                "seconds_down": "\(figures.secondsDown)", "seconds_down_planned": "\(figures.secondsDownPlanned)",
+                "seconds_down_unplanned": "\(figures.secondsDownUnplanned)",
+                "seconds_below_budget": "\(figures.secondsBelowBudget)", "outages": "\(figures.outages)",
+                "outages_planned": "\(figures.outagesPlanned)", "availability": number(figures.availability),
+                "availability_without_planned": number(figures.availabilityWithoutPlanned),
+                "mttr": number(figures.mttr),
+                "mtbf": number(figures.mtbf), "mttd": number(figures.mttd), "seconds_out_of_service": number(out),
+                "coverage": number(figures.coverage),
+                "availability_percent": figures.isKnown ? percent(figures.availability) : nil,
+                "downtime": durationText(figures.secondsDown),
+            ])
+        }
+
+        init(_ objective: AvailabilityReport.SLOResult) {
+            self.init([
+                "from": objective.from, "to": objective.to, "seconds_down": "\(objective.counted.secondsSpent)",
+                "availability": number(objective.availability), "coverage": number(objective.coverage),
+                "availability_percent": percent(objective.availability),
+                "downtime": durationText(objective.counted.secondsSpent),
+                "target_percent": percent(objective.target), "kept": objective.verdict.word,
+                "error_budget_left": durationText(objective.counted.secondsLeft),
+            ])
+        }
+
+        init(_ outage: AvailabilityReport.Outage) {
+            self.init([
+                "from": outage.from, "to": outage.to, "seconds_down": "\(outage.seconds)",
+                "downtime": durationText(outage.seconds),
+                "planned": outage.planned ? "planned" : "unplanned", "state": outage.over ? "over" : "still down",
+                "reason": outage.reason,
+            ])
+        }
+
+        init(_ run: AvailabilityReport.Run) {
+            self.init([
+                "from": run.startedAt, "to": run.endedAt ?? "", "state": run.stateLabel,
+                "nodes_done": "\(run.returned)",
+                "nodes": "\(run.totalNodeCount)",
+                "reason": [run.reason, run.unfinishedNodesText, run.skippedNodes.summaryText].compactMap(\.self).joined(
+                    separator: "; "
+                ),
+            ])
+        }
+    }
+
+    private static func number(_ value: Double?) -> String? { value.map { "\($0)" } }
+
+    /// Formats a fraction as a percentage such as `99.95`. The value is truncated, not rounded, as in all reports.
+    private static func percent(_ share: Double?) -> String? {
+        share.map { String(ReportNumberFormatter.percent($0).dropLast(2)) }
+    }
+
+    /// Formats seconds as `26:03:05`, which a spreadsheet can sum.
+    private static func durationText(_ seconds: Double) -> String {
+        let whole = Int(abs(seconds).rounded())
+        func two(_ number: Int) -> String { number < 10 ? "0\(number)" : "\(number)" }
+        return "\(seconds < 0 ? "-" : "")\(whole / 3600):\(two(whole / 60 % 60)):\(two(whole % 60))"
+    }
+
+    /// Quotes a field if necessary. A field that a spreadsheet would read as a formula gets a leading apostrophe.
+    private static func quoted(_ field: String) -> String {
+        let isFormula = field.first.map { "=+@".contains($0) } ?? false
+        let field = isFormula ? "'" + field : field
+        guard field.contains(where: { ",\"\r\n".contains($0) }) else { return field }
+        return "\"" + field.replacing("\"", with: "\"\"") + "\""
+    }
+}

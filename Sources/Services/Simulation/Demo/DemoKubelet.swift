@@ -1,0 +1,20 @@
+/// Simulates the kubelets of the demo. When the playbook has installed a version on a node, reports that version to the
+/// fake API server.
+package struct DemoKubelet: Sendable {
+    private let server: FakeAPIServer
+    private let folder: DemoFolder
+
+    package init(server: FakeAPIServer, folder: DemoFolder) { (self.server, self.folder) = (server, folder) }
+
+    /// Runs until the task is cancelled.
+    package func run() async throws {
+        var reported: [String: String] = [:]
+        while true {
+            try await ContinuousClock().sleep(for: .milliseconds(200))
+            for (node, version) in folder.installedVersions() where reported[node] != version {
+                reported[node] = version
+                await server.withCluster { $0.setKubeletVersion(node: node, version: version) }
+            }
+        }
+    }
+}
