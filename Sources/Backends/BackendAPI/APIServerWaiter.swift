@@ -2,8 +2,8 @@ import ClusterModel
 package import Support
 import Synchronization
 
-/// Makes a command that resumes a run wait while the API server is unreachable. A playbook step of that run may be
-/// restarting the API server.
+/// Waits for an unreachable API server while a command resumes a run. The server may be down because a playbook step of
+/// the run is restarting it.
 ///
 /// The waiting applies only until the run starts its own watch of the cluster. All requests of the command share one
 /// deadline.
@@ -29,6 +29,8 @@ package final class APIServerWaiter: Sendable {
     private let note: @Sendable (String) -> Void
     private let state = Mutex(State())
 
+    /// Creates the wait for an unreachable API server, for one command that resumes a run.
+    ///
     /// - Parameters:
     ///   - run: the name of the run in messages.
     ///   - steps: for each node, the playbook step that may still be executing on the node.
@@ -82,7 +84,7 @@ package final class APIServerWaiter: Sendable {
 }
 
 extension APIServerWaiter? {
-    /// Repeats `body` while the cluster is unreachable. If called on a nil `APIServerWait`, runs `body` only once.
+    /// Repeats `body` while the cluster is unreachable. If called on a nil `APIServerWaiter`, runs `body` only once.
     package func retrying<Value>(_ body: () async throws -> Value) async throws -> Value {
         while true {
             do {

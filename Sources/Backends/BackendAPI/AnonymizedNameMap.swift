@@ -6,8 +6,8 @@ import Foundation
 /// The snapshot can be sent elsewhere for planning, while this map stays with the cluster's owner. The map then
 /// restores the real names in the plan that comes back.
 package struct AnonymizedNameMap: Sendable {
-    /// The time when the snapshot was anonymized. The snapshot and the plans made from it store the same time. So the
-    /// time shows which name map belongs to a plan.
+    /// The time when the snapshot was anonymized. The snapshot and the plans made from the snapshot store the same
+    /// time. So Evenkeel compares the times to check that this name map belongs to a plan.
     package let at: Instant
     /// The real names with their aliases, sorted by name. Contains both whole names and the single words of which names
     /// consist.
@@ -15,7 +15,7 @@ package struct AnonymizedNameMap: Sendable {
 
     package init(_ names: [(name: String, alias: String)], at: Instant) { (self.names, self.at) = (names, at) }
 
-    /// Parses the format of `text`. Nil for any other input.
+    /// Parses a name map that was saved in the format of the property `text`. Nil if the input has another format.
     package init?(text: String) {
         // Accept files saved by a spreadsheet, which changes the line endings and quotes the values.
         let lines = text.split(whereSeparator: \.isNewline).map { line in
@@ -35,10 +35,11 @@ package struct AnonymizedNameMap: Sendable {
 
     private static let mark = "#"
 
-    /// Returns the alias of a whole name. Nil if the snapshot did not contain the name.
+    /// Returns the alias that replaces a real name in the anonymized snapshot. Nil if the snapshot did not contain the
+    /// name.
     package func alias(of name: String) -> String? { names.first { $0.name == name }?.alias }
 
-    /// Returns the text with the real names. Aliases are replaced word by word.
+    /// Replaces each alias in `text` with its real name, word by word, and returns the result.
     package func restored(in text: String) -> String {
         let names = Dictionary(names.map { ($0.alias, $0.name) }, uniquingKeysWith: { first, _ in first })
         var result: [UInt8] = []

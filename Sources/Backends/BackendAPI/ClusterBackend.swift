@@ -26,12 +26,13 @@ package protocol ClusterBackend: ClusterMaintenanceAPI {
     func confirmLiveState() async throws
     /// Reads the current state of a node. Nil if the cluster has no node with this name.
     func readNode(_ name: String) async throws -> Node?
-    /// The reason why this orchestrator cannot cordon a node without moving its pods. Nil if it can.
+    /// The reason why this orchestrator does not support a plain cordon, which blocks new pods but moves no running
+    /// pod. Nil if the orchestrator supports it.
     var cordonUnsupportedReason: String? { get }
     /// Makes the node schedulable again, but only if `owner` has cordoned it.
     ///
-    /// - Parameter owner: the owner that Evenkeel recorded on the node when it set the cordon. Nil for a cordon without
-    ///   a recorded owner.
+    /// - Parameter owner: the run or user that cordoned the node, as Evenkeel recorded it on the node. Nil for a cordon
+    ///   without such a record.
     func uncordon(node: String, cordonedBy owner: String?) async throws -> UncordonOutcome
     /// Returns why evicted pods are still on the node, with one sentence for each reason.
     func evictionDelays(on node: String) async throws -> [String]
@@ -43,7 +44,7 @@ package protocol ClusterBackend: ClusterMaintenanceAPI {
     /// - Returns: the actual holder, if the lock has a different holder. In that case nothing was changed.
     func breakLock(of holder: String) async throws -> String?
 
-    /// Starts a pod on a cordoned node, to check the node after its maintenance.
+    /// The API that starts a test pod on a cordoned node, to check the node after its maintenance.
     var probePods: (any ProbePodAPI)? { get }
     /// Stores the state of a run in the cluster, so that Evenkeel on another computer can continue the run.
     var store: (any RunStateStore)? { get }

@@ -25,9 +25,9 @@ extension ClusterHealthSource {
 
 /// The result of a dry run that checks whether the API server still admits the pods of each workload.
 package struct PodDryRunResult: Sendable {
-    /// The number of workloads that were checked.
+    /// The number of workloads whose pod was tested in the dry run.
     package var tried = 0
-    /// The reason why the pod was rejected, by workload.
+    /// For each workload whose pod the API server rejected in the dry run: the reason for the rejection.
     package var refused: [WorkloadID: String] = [:]
 
     package init() {}
@@ -48,7 +48,7 @@ package struct HealthReport: Sendable {
     package var pods: [PodProblem] = []
     /// Problems found by the checks that are specific to this orchestrator.
     package var problems: [HealthProblem] = []
-    /// The parts that could not be checked, each with the reason.
+    /// The health checks that could not run, each with the reason.
     package var skippedChecks: [String] = []
 
     package init() {}
@@ -75,8 +75,8 @@ package struct HealthReport: Sendable {
         }
         return cluster.workloads.values.sorted { $0.id < $1.id }.compactMap { workload in
             let (wanted, count) = (workload.replicas ?? 0, healthy[workload.id, default: 0])
-            // Skip a workload if all its desired pods exist and at least one is healthy. Another check reports each
-            // unhealthy pod of such a workload.
+            // Skip a workload if all its desired pods exist and at least one is healthy. Its unhealthy pods are still
+            // reported, by the separate check for unhealthy pods.
             guard wanted > 0, count == 0 || present[workload.id, default: 0] < wanted else { return nil }
             return HealthProblem(
                 "missing-pods",
@@ -146,7 +146,7 @@ package struct NodeCondition: Hashable, Sendable {
     package var node: String
     /// The condition type, for example `MemoryPressure`.
     package var type: String
-    /// `True`, `False` or `Unknown`.
+    /// The status of the node condition: `True`, `False` or `Unknown`.
     package var status: String
     package var message: String
 

@@ -14,7 +14,8 @@ package protocol ClusterMaintenanceAPI: Sendable {
     /// cancellation or by throwing.
     func observe() -> AsyncThrowingStream<ClusterWatchEvent, any Error>
 
-    /// Marks the node unschedulable and records `owner` as the owner of the cordon, in one conditional write.
+    /// Marks the node unschedulable, and records on the node that `owner` (a run or a user) has cordoned it. Both
+    /// changes are one conditional write.
     func cordon(node: String, owner: String) async throws -> CordonOutcome
 
     /// Asks autoscalers not to remove a node that is in maintenance. Evenkeel withdraws this protection when it
@@ -25,11 +26,12 @@ package protocol ClusterMaintenanceAPI: Sendable {
     /// after the drain, just before the maintenance of the node's machine.
     func closeForMaintenance(node: String, owner: String) async throws
 
-    /// Uncordons the node and removes the owner annotation, if `owner` had cordoned it.
+    /// Uncordons the node, but only if `owner` (a run or a user) has cordoned it. Also removes the annotation that
+    /// records who cordoned the node.
     func uncordon(node: String, owner: String) async throws -> UncordonOutcome
 
     /// Called when a drain is abandoned. Reverts the temporary changes that Evenkeel made to move pods off the node.
-    /// The node stays cordoned, and the cordon keeps its recorded owner.
+    /// The node stays cordoned, and keeps the record of who cordoned it.
     func revertDrain(node: String) async throws
 
     /// Evicts the pod with this UID through the Eviction API.
@@ -42,28 +44,28 @@ package protocol ClusterMaintenanceAPI: Sendable {
     func delete(pod: PodID, uid: String) async throws -> EvictionOutcome
 
     /// Adds Evenkeel's `PreferNoSchedule` taint to the node, so that the scheduler prefers other nodes. An annotation
-    /// records `owner` as the owner of the taint.
+    /// records that the run `owner` has set the taint.
     ///
-    /// If an earlier run left this taint, `owner` becomes its owner. If another tool has set it, nothing changes. A
-    /// missing node is not an error.
+    /// If an earlier run left this taint, only the annotation is updated. If another tool has set the taint, nothing
+    /// changes. A missing node is not an error.
     func addSteeringTaint(node: String, owner: String) async throws
 
     /// Removes the `PreferNoSchedule` taint that `addSteeringTaint` has added to the node. The taint stays if another
     /// tool has set it.
     func removeSteeringTaint(node: String) async throws
 
-    /// Waits until all uncordoned nodes accept pods again. On some orchestrators, that takes time after the uncordon.
-    /// If this run stops waiting early, the next run that holds the cluster's Lease brings these nodes back.
+    /// Waits until all uncordoned nodes accept pods again. On some orchestrators, a node needs further work and time
+    /// after the uncordon. If this run stops waiting early, the next run in the cluster completes that work.
     ///
-    /// - Throws: `ClusterAPIError.unexpected` if a node is not back in time.
+    /// - Throws: `ClusterAPIError.unexpected` if a node does not accept pods in time.
     func waitForReturningNodes() async throws
 
     /// Returns the nodes that were uncordoned but do not accept pods yet. The run that holds the cluster's Lease must
     /// finish bringing these nodes back into service.
     func returningNodes() async throws -> [String]
 
-    /// Makes the backend stop waiting for pods on other nodes, because the user wants to stop the run at once. The next
-    /// run completes the work that stays unfinished.
+    /// Makes the backend stop all waiting, for example for replacement pods to start. Called when the user wants to
+    /// stop the run at once. The next run completes the work that stays unfinished.
     func cancelWaits()
 
     /// Acquires or renews the cluster's Lease for `holder`.
@@ -88,8 +90,8 @@ extension ClusterMaintenanceAPI {
     package func returningNodes() async throws -> [String] { [] }
     package func cancelWaits() {}
 
-    /// Does nothing by default. The taint would make the scheduler prefer other nodes, but most orchestrators do not
-    /// support such a preference.
+    /// The default implementation adds no `PreferNoSchedule` taint. Most orchestrators cannot tell their scheduler to
+    /// prefer other nodes.
     package func addSteeringTaint(node: String, owner: String) async throws {}
     package func removeSteeringTaint(node: String) async throws {}
 }
@@ -123,13 +125,13 @@ package enum ClusterWatchEvent: Sendable {
     case relisted([ClusterChange])
     /// The watch was interrupted at `since`, or now if that is nil. Changes may be missed until the next `.snapshot`.
     case interrupted(reason: String, since: Instant? = nil)
-    /// All changes before this time have been delivered.
+    /// The watch has delivered all changes of the cluster that happened before this time.
     case upToDate(Instant)
 }
 
 package enum CordonOutcome: Hashable, Sendable, Codable {
     case cordoned
-    /// The node was already cordoned by the owner that is now asking for the cordon.
+    /// The same run or user that asks for the cordon had already cordoned the node.
     case alreadyOurs
     /// A user, another tool or another run has already cordoned the node, so nothing was written. `owner` is the run
     /// that cordoned the node, if Evenkeel's annotation names one.
@@ -144,9 +146,10 @@ package enum CordonOutcome: Hashable, Sendable, Codable {
 
 package enum UncordonOutcome: Hashable, Sendable, Codable {
     case uncordoned
-    /// The node was schedulable already, or is gone.
+    /// No uncordon was needed: the node was already schedulable, or no longer exists.
     case nothingToDo
-    /// The node was not uncordoned, because its cordon was not set by the owner that asked for the uncordon.
+    /// The node stays cordoned, because a different run, user or tool has cordoned it. `owner` names that run or user,
+    /// if Evenkeel has recorded one.
     case cordonedByOther(owner: String?)
 
     private enum CodingKeys: String, CodingKey {
@@ -157,7 +160,7 @@ package enum UncordonOutcome: Hashable, Sendable, Codable {
 package enum EvictionOutcome: Hashable, Sendable, Codable {
     /// HTTP 201: the eviction was accepted, but the pod still runs.
     case admitted
-    /// HTTP 404, or another pod now has the same name.
+    /// The pod to evict no longer exists: the server answered HTTP 404, or another pod now has the same name.
     case gone
     /// HTTP 429 with a DisruptionBudget cause: the PDB allows no more disruptions for now.
     case blockedByBudget(message: String)
@@ -165,8 +168,8 @@ package enum EvictionOutcome: Hashable, Sendable, Codable {
     case budgetNotProcessed(retryAfter: Duration)
     /// HTTP 429 from an overloaded API server. This says nothing about the pod.
     case overloaded(retryAfter: Duration)
-    /// An admission webhook or policy denied the eviction, with any status code. A Kubernetes operator may have denied
-    /// it because the operator moves the pod itself.
+    /// An admission webhook or policy denied the eviction, with any status code. For example, a Kubernetes operator may
+    /// deny the eviction because it moves the pod itself.
     case denied(message: String)
     /// HTTP 500 for a pod that two PDBs select. Retrying does not help.
     case impossible(message: String)

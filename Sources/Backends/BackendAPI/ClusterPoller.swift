@@ -9,6 +9,8 @@ package final class ClusterPoller: Sendable {
     private let lastSnapshot = Mutex<Cluster?>(nil)
     private let nextPoll = Mutex<Instant?>(nil)
 
+    /// Creates a poller that reads the cluster repeatedly.
+    ///
     /// - Parameter pause: the minimum time between two reads. A cluster that is slow to read is polled less often.
     package init(every pause: Duration, time: any WallClock) { (self.pause, self.time) = (pause, time) }
 
@@ -37,7 +39,7 @@ package final class ClusterPoller: Sendable {
         nextPoll.withLock { $0 = now + max(pause, now.since(began) * 2) }
     }
 
-    /// Polls until there is an event, and returns it.
+    /// Reads the cluster repeatedly until there is a watch event to report, such as a change. Returns that event.
     package func next(_ read: () async throws -> Cluster) async throws -> ClusterWatchEvent {
         while true {
             var event: ClusterWatchEvent?

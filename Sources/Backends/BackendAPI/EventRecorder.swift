@@ -2,6 +2,8 @@ package import ClusterModel
 
 /// Shows the maintenance of nodes in the orchestrator's own tools, as events and node conditions.
 package protocol EventRecorder: Sendable {
+    /// Records an event about the maintenance of a node, for users to see.
+    ///
     /// - Throws: if the event cannot be recorded, for example for lack of permissions. A run ignores this error.
     func recordEvent(_ notice: NodeMaintenanceEvent) async throws
 
@@ -52,7 +54,8 @@ package struct MaintenanceCondition: Hashable, Sendable {
     }
 
     package var kind: Kind
-    /// The message for users: when the maintenance happens, or what the run waits for.
+    /// The condition's message for users. The message says when the maintenance happens, or what the run is waiting
+    /// for.
     package var text: String
 
     package init(_ kind: Kind, _ text: String) { (self.kind, self.text) = (kind, text) }

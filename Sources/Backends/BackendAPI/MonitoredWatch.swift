@@ -7,15 +7,15 @@ import Synchronization
 /// A watch over a dead connection looks like the watch of a quiet cluster. Also, a process that was suspended reads old
 /// events as if they were new. To detect both cases, a liveness check goes to the API server every few seconds.
 ///
-/// If no response arrives in time, further events of this watch are dropped, and the whole cluster is read again. The
-/// time since the last response counts as unobserved.
+/// If no response arrives in time, further events of this watch are dropped, and the whole cluster is read again.
+/// Evenkeel then treats the cluster's state since the last response as unknown.
 package struct MonitoredWatch: Sendable {
     package typealias Stream = AsyncThrowingStream<ClusterWatchEvent, any Error>
 
     /// The watch counts as lost if the API server does not respond for this long.
     package static let watchTimeout: Duration = .seconds(15)
-    /// The upper limit for the watch timeout. The timeout doubles each time that the watch times out again soon after a
-    /// restart. The cause may be that Evenkeel itself is overloaded, and each restart adds load by reading the whole
+    /// The upper limit for the watch timeout. If a restarted watch soon times out again, the timeout is doubled, up to
+    /// this limit. The reason: Evenkeel itself may be overloaded, and each restart adds load because it reads the whole
     /// cluster.
     private static let maxWatchTimeout: Duration = .seconds(240)
     fileprivate static let stablePeriod: Duration = .seconds(600)
@@ -30,6 +30,8 @@ package struct MonitoredWatch: Sendable {
     private let startWatch: @Sendable () -> Stream
     private let ask: @Sendable () async throws -> Void
 
+    /// Creates a watch that uses liveness checks to detect when it has silently stopped.
+    ///
     /// - Parameters:
     ///   - observe: starts a new watch of the cluster, like `ClusterMaintenanceAPI.observe()`.
     ///   - ask: the liveness check, like `ClusterBackend.confirmLiveState()`.
@@ -43,8 +45,8 @@ package struct MonitoredWatch: Sendable {
         self.ask = ask
     }
 
-    /// Works like `ClusterMaintenanceAPI.observe()`. In addition, interruptions have a start time, and each successful
-    /// liveness check emits `.upToDate`.
+    /// Watches the cluster, like `ClusterMaintenanceAPI.observe()`. In addition, each `.interrupted` event says when
+    /// the interruption began, and each successful liveness check emits `.upToDate`.
     package func observe() -> Stream {
         .following { try await watchWithRestarts($0) }
     }
@@ -108,8 +110,8 @@ package struct MonitoredWatch: Sendable {
         }
     }
 
-    /// Sends liveness checks at a fixed interval. A check does not wait for the previous one, because a slow server is
-    /// still alive.
+    /// Sends liveness checks to the API server at a fixed interval. A new check starts even if the previous check has
+    /// no response yet. So a server that is only slow still counts as alive.
     private func checkLivenessRepeatedly(
         _ lastResponse: APIResponseTracker,
         _ emit: @escaping @Sendable (ClusterWatchEvent) -> Void
@@ -135,7 +137,7 @@ package struct MonitoredWatch: Sendable {
         } catch ClusterAPIError.unreachable {
             return lastResponse.recordFailure(sentAt: sentAt)
         } catch let error as ClusterAPIError {
-            // A rejection is also a response: the server is alive.
+            // Ignore the error: a server that rejects the liveness check has responded, so it is alive.
             DebugLog.dropped(error)
         }
         if lastResponse.recordResponse(sentAt: sentAt, receivedAt: time.now) { emit(.upToDate(sentAt)) }
@@ -149,7 +151,8 @@ package struct MonitoredWatch: Sendable {
 }
 
 extension ClusterMaintenanceAPI {
-    /// Watches the cluster. Uses a `MonitoredWatch` if a liveness check is given.
+    /// Watches the cluster. If the caller passes a liveness check as `ask`, a `MonitoredWatch` uses the check to detect
+    /// a watch that has silently stopped.
     package func observe(
         asking ask: (@Sendable () async throws -> Void)?,
         time: any WallClock
@@ -164,9 +167,9 @@ private final class APIResponseTracker: Sendable {
     private typealias Timestamps = (first: Instant, moment: Instant, arrival: Instant)
 
     private let timeout: Duration
-    /// Three times: when the snapshot arrived, up to when the cluster's state is known, and when the last response
-    /// arrived. The watch timeout counts from the arrival of the last response, so slow responses do not cause a
-    /// timeout.
+    /// Three timestamps of the watch. `first` is when the snapshot of the cluster arrived. `moment` is the time up to
+    /// which the cluster's state is known. `arrival` is when the last response arrived. The watch timeout counts from
+    /// `arrival`, so slow responses do not cause a timeout.
     private let last = Mutex<Timestamps?>(nil)
     /// The send time of the most recent failed request to the API server.
     private let lastFailure = Mutex<Instant?>(nil)
@@ -181,15 +184,17 @@ private final class APIResponseTracker: Sendable {
 
     func recordFailure(sentAt: Instant) { lastFailure.withLock { $0 = max($0 ?? sentAt, sentAt) } }
 
-    /// True if the API server has been silent for too long. `timeout` may have been raised because Evenkeel itself
-    /// seemed overloaded. The normal `watchTimeout` applies instead once the watch has been stable for a while, or if a
-    /// request has failed.
+    /// True if the API server has been silent for too long. The limit is `timeout`, which may be longer than normal
+    /// because Evenkeel itself seemed overloaded. In two cases the normal `watchTimeout` applies: the watch has been
+    /// stable for a while, or a request has failed.
     private func hasTimedOut(since lastResponse: Timestamps, at now: Instant) -> Bool {
         let isStable = lastResponse.arrival.since(lastResponse.first) >= MonitoredWatch.stablePeriod
         let hasFailed = lastFailure.withLock { $0.map { $0 >= lastResponse.moment } ?? false }
         return now.since(lastResponse.arrival) > (isStable || hasFailed ? MonitoredWatch.watchTimeout : timeout)
     }
 
+    /// Records that the API server has responded.
+    ///
     /// - Parameter isSnapshot: true if the response is a snapshot of the whole cluster.
     /// - Returns: false if the watch had already timed out, so that this response may be stale.
     func recordResponse(sentAt moment: Instant, receivedAt now: Instant, isSnapshot: Bool = false) -> Bool {
@@ -204,7 +209,8 @@ private final class APIResponseTracker: Sendable {
         }
     }
 
-    /// Stops tracking responses until the next snapshot. Returns the time up to which the cluster's state is known.
+    /// Stops tracking the API server's responses until the next snapshot of the cluster arrives. Returns the time up to
+    /// which the cluster's state is known.
     func reset() -> Instant? {
         last.withLock { last in
             defer { last = nil }

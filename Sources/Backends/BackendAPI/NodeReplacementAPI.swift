@@ -13,8 +13,8 @@ package protocol NodeReplacementAPI: Sendable {
     /// Returns what `copyNodeMetadata` would copy, without changing anything.
     func metadataToCopy(from node: String, for replacementNode: String) async throws -> CustomNodeMetadata
 
-    /// Deletes the Node object, but only if `owner` has cordoned the node. The labels, taints and annotations that
-    /// users set are saved for the replacement node.
+    /// Deletes the Node object, but only if `owner` (a run or a user) has cordoned the node. The labels, taints and
+    /// annotations that users set are saved for the replacement node.
     ///
     /// - Returns: true if the node is gone. False if `owner` did not set the cordon; then nothing was done.
     func deleteNode(_ name: String, cordonedBy owner: String) async throws -> Bool

@@ -3,15 +3,15 @@ package import ClusterModel
 /// The operations on a node whose machine is powered off. The caller must first confirm that the machine is really off.
 /// Every call is idempotent, and throws `ClusterAPIError`.
 package protocol PoweredOffNodeAPI: Sendable {
-    /// Returns why this cluster cannot mark a node as out of service; nil if it can. In a cluster that cannot, the only
-    /// way to remove the pods of a powered-off node is to delete the node.
+    /// Returns the reason why this cluster cannot mark a node as out of service. Nil if marking is supported. Without
+    /// the mark, the only way to remove the pods of a powered-off node is to delete the node.
     func markingUnsupportedReason(in cluster: Cluster) -> String?
 
     /// Marks the node as out of service. The cluster then removes the pods that the node cannot stop, and detaches
     /// their volumes.
     func markOutOfService(_ node: String, owner: String) async throws
 
-    /// Removes the out-of-service mark, if `owner` had set it.
+    /// Removes the out-of-service mark from the node, but only if `owner` (a run or a user) has set the mark.
     func unmarkOutOfService(_ node: String, owner: String) async throws
 
     /// Returns the pods and the number of attached volumes that the node still has. Pods that belong to the node

@@ -2,9 +2,12 @@ package import ClusterModel
 
 /// Manages the probe pod: a small pod that is bound to a cordoned node, and shows whether the node can start pods.
 package protocol ProbePodAPI: Sendable {
-    /// Creates the node's probe pod. First deletes a probe pod that an earlier process left behind.
+    /// Creates a probe pod, which tests whether the node can start pods. First deletes any probe pod that an earlier
+    /// Evenkeel process left behind.
     func createProbePod(on node: String) async throws -> ProbePodCreationResult
 
+    /// Reads whether the probe pod, which tests a node after its maintenance, has started.
+    ///
     /// - Parameter explain: also find out why the pod has not started, which costs another request.
     func status(ofProbePod pod: PodID, explain: Bool) async throws -> ProbePodStatus
 

@@ -1,7 +1,7 @@
 /// Stores the essential state of a run in the cluster itself, so that Evenkeel on another computer can continue the
 /// run.
 package protocol RunStateStore: Sendable {
-    /// The location of the stored state, for messages.
+    /// Describes where in the cluster the run's state is stored. Used in messages.
     var location: String { get }
 
     /// Loads the stored state of the run. Nil if none was ever stored.
@@ -14,10 +14,11 @@ package protocol RunStateStore: Sendable {
     func storeRunState(_ text: String, replacing version: String?) async throws -> String?
 }
 
-/// Stores the records of `evenkeel maintain` in the cluster, so that the records survive when the pod that runs this
-/// command is deleted.
+/// Stores the records of `evenkeel maintain`, the command that maintains nodes without a user present. The records are
+/// kept in the cluster, so that they survive when the pod that runs the command is deleted.
 package protocol MaintenanceRecordStore: Sendable {
-    /// Loads a record. Nil if none was ever stored under this name.
+    /// Loads one record of the command `evenkeel maintain` from the cluster. Nil if no record was ever stored under
+    /// this name.
     func maintenanceRecord(named name: String) async throws -> String?
     func storeMaintenanceRecord(_ text: String, named name: String) async throws
 }

@@ -43,12 +43,12 @@ extension ECSCluster: ClusterBackend {
         guard let host = try await instance(node), host.isDraining || host.owner != nil else { return .nothingToDo }
         if host.owner != owner { return .cordonedByOther(owner: host.owner) }
         try await requireLease()
-        // First note that this host is being uncordoned. An eviction drains every host with this run's
-        // `evenkeel.cordoned-by` attribute, so it could otherwise drain this host again.
+        // First remember that this host is being uncordoned, so that evictions skip it. An eviction sets all hosts that
+        // this run has cordoned to DRAINING, and could otherwise drain this host again.
         _ = uncordonedHosts.withLock { $0.insert(node) }
         if host.isDraining { try await setStatus("ACTIVE", on: [host]) }
-        // Remove the `evenkeel.cordoned-by` attribute last. If the process is killed while the host is still DRAINING,
-        // the attribute shows which run cordoned it.
+        // Remove the `evenkeel.cordoned-by` attribute only after the host is ACTIVE again. If Evenkeel is killed while
+        // the host is still DRAINING, the attribute shows which run cordoned the host.
         if host.owner != nil { try await setOwner(nil, on: host) }
         return .uncordoned
     }
@@ -110,8 +110,8 @@ extension ECSCluster: ClusterBackend {
         try await instances().first { $0.name == name }
     }
 
-    /// True if the current run (the holder of the cluster lock) has cordoned this host, even if that was before a
-    /// resume. All such hosts are set to DRAINING together.
+    /// True if the current run (the holder of the cluster lock) has cordoned this host. A cordon from before the run
+    /// was interrupted and resumed counts too. All such hosts are set to DRAINING together.
     ///
     /// Other hosts, such as those that a user has cordoned, are drained one by one.
     private func isCordonedByCurrentRun(_ host: ContainerInstance) -> Bool {
@@ -129,6 +129,8 @@ extension ECSCluster: ClusterBackend {
         }
     }
 
+    /// Sets the ECS status of the hosts, such as `ACTIVE` or `DRAINING`.
+    ///
     /// - Parameter hosts: at most ten hosts.
     private func setStatus(_ status: String, on hosts: [ContainerInstance]) async throws {
         struct Response: Decodable { var failures: [ECSFailure]? }
@@ -139,9 +141,11 @@ extension ECSCluster: ClusterBackend {
         throw ClusterAPIError.unexpected("AWS does not set a host to \(status): \(failure.text)")
     }
 
-    /// - Parameter owner: the run or user that has cordoned the host. Nil removes the `evenkeel.cordoned-by` attribute.
+    /// Records in the host's `evenkeel.cordoned-by` attribute who has cordoned the host.
+    ///
+    /// - Parameter owner: the run or user that has cordoned the host. Nil removes the attribute.
     private func setOwner(_ owner: String?, on host: ContainerInstance) async throws {
-        // With the full ARN, the request needs no `targetType`.
+        // The attribute names its host by the full ARN, so the ECS request needs no `targetType`.
         let attribute = ECSAttribute(
             name: ContainerInstance.ownerAttribute,
             value: owner,

@@ -15,7 +15,9 @@ private struct ECSLeaseStore: LeaseStore {
     /// write for tags, so the last writer wins.
     let recheckDelay: Duration? = .seconds(2)
 
-    /// - Returns: the content of the lock tag, if any, and the cluster's ARN.
+    /// Reads the tag of the ECS cluster that stores Evenkeel's cluster lock.
+    ///
+    /// - Returns: the content of the tag, if any, and the cluster's ARN.
     func read() async throws -> (terms: LeaseRecord?, stored: String) {
         let seen = try await cluster.describe()
         let parts = seen.tags?.first { $0.key == Self.tag }?.value?.split(separator: " ").map(String.init) ?? []

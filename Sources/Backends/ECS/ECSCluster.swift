@@ -16,8 +16,10 @@ package final class ECSCluster: Sendable {
     private let definitions = Mutex<[String: TaskDefinition]>([:])
     private let interfacesSeen = Mutex<[String: Int64]>([:])
 
+    /// Connects to an ECS cluster, and creates its backend.
+    ///
     /// - Parameter name: the cluster's name or its ARN.
-    /// - Throws: `ControlError` with a one-line message, also if the cluster has no container instances.
+    /// - Throws: `ClusterAPIError` with a one-line message, also if the cluster has no container instances.
     package static func connect(to name: String, by api: ECSAPI, time: some WallClock) async throws -> ECSCluster {
         let cluster = ECSCluster(api, name, time)
         if try await cluster.arns("ListContainerInstances").isEmpty {
@@ -74,8 +76,8 @@ package final class ECSCluster: Sendable {
     }
 
     func instances() async throws -> [ContainerInstance] {
-        // Keep one registration for each machine. If an ECS agent loses its data, it registers the machine again, and
-        // the old registration remains without an agent.
+        // Keep only one container instance for each machine. If an ECS agent loses its data, it registers the machine
+        // again. The old container instance then remains, without an agent.
         let hosts = Dictionary(
             try await registrations().map { ($0.name, $0) },
             uniquingKeysWith: { $0.registrationRank < $1.registrationRank ? $1 : $0 }
@@ -135,8 +137,8 @@ package final class ECSCluster: Sendable {
             scalingProviders: Set(providers.filter(\.hasManagedScaling).map(\.name))
         )
         let inUse = state.interfacesInUse
-        // Remember the highest number of `awsvpc` tasks ever seen on a host, as an estimate of its limit. The current
-        // number may be too low: a host runs no tasks just after its maintenance.
+        // Remember the highest number of `awsvpc` tasks ever seen on a host, to estimate how many such tasks the host
+        // can run. The current number may be too low: a host runs no tasks just after its maintenance.
         state.interfacesSeen = interfacesSeen.withLock { seen in
             seen.merge(inUse, uniquingKeysWith: max)
             return seen
@@ -171,7 +173,8 @@ package final class ECSCluster: Sendable {
         return found ?? []
     }
 
-    /// Calls `body` in batches of `size`, the limit of the AWS operation.
+    /// Splits `names` into batches, calls `body` for each batch, and joins the results. `size` is the maximum number of
+    /// names that the AWS operation accepts in one request.
     private func inBatches<Value>(
         _ names: [String],
         of size: Int,

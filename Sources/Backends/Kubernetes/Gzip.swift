@@ -13,6 +13,8 @@ package enum Gzip {
     /// The maximum decompressed size in bytes. No data that Evenkeel stores is larger.
     private static let maxBytes = 1 << 26
 
+    /// Compresses the bytes in the gzip format.
+    ///
     /// - Parameter level: from 1 (fastest, for data that is written often) to 9 (smallest).
     static func compress(_ bytes: [UInt8], level: Int32 = 1) throws -> [UInt8] {
         var stream = z_stream()

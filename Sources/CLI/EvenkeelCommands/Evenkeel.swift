@@ -65,12 +65,13 @@ package struct Evenkeel: AsyncParsableCommand {
         ]
     )
 
-    /// Only the help and the shell completion use this property. `runToExit` parses the log options itself.
+    /// This property only makes the log options appear in the help and the shell completion. Its value is not used,
+    /// because `runToExit` parses the log options itself.
     @OptionGroup(title: "Options of every command") var logOptions: LogOptions
 
     package init() {}
 
-    /// The arguments of this process, with the log options apart.
+    /// The command-line arguments of this process, split into the log options and all other arguments.
     static var arguments: (log: [String], others: [String]) {
         LogOptions.split(Array(CommandLine.arguments.dropFirst()))
     }
@@ -110,7 +111,8 @@ package struct Evenkeel: AsyncParsableCommand {
         }
     }
 
-    /// Suggests the most similar command for an unknown top-level command. Nil if there is none.
+    /// If the user has typed an unknown top-level command, returns the command with the most similar name. Nil if no
+    /// name is similar.
     private static func suggestedCommand(behind path: [String]) -> String? {
         let arguments = Self.arguments.others.dropFirst(path.count)
         guard path.isEmpty, let word = arguments.first, !word.hasPrefix("-") else { return nil }

@@ -7,12 +7,13 @@ import ClusterModel
 package struct AvailabilityTotals: Hashable, Sendable {
     package var observed = Duration.zero
     package var unobserved = Duration.zero
-    /// The time in which the object may have existed. This is the report's period, minus the time in which the cluster
-    /// was observed and the object did not exist yet.
+    /// The time in which the measured object, such as a workload, may have existed. This is the report's period, minus
+    /// the time in which the object is known not to have existed yet. Time in which the cluster was not observed is not
+    /// subtracted.
     package var possibleLifetime = Duration.zero
     package var down = Duration.zero
-    /// The planned part of the downtime `down`. An outage is planned if it began during a maintenance, but only until
-    /// that maintenance ended.
+    /// The part of the downtime `down` that counts as planned. An outage counts as planned if it began during a
+    /// maintenance. If the outage lasts longer than that maintenance, the rest counts as unplanned.
     package var plannedDown = Duration.zero
     package var belowBudget = Duration.zero
     package var plannedBelowBudget = Duration.zero
@@ -20,7 +21,7 @@ package struct AvailabilityTotals: Hashable, Sendable {
     /// The number of outages whose whole downtime in the report's period was planned.
     package var plannedOutages = 0
 
-    /// The total duration and the number of the outages that ended in the report's period.
+    /// The total duration of the outages that ended in the report's period. `repairs` is the number of these outages.
     private var repaired = Duration.zero
     private var repairs = 0
     private var plannedRepaired = Duration.zero
@@ -32,9 +33,11 @@ package struct AvailabilityTotals: Hashable, Sendable {
 
     package init() {}
 
+    /// Computes the totals of one object, such as a workload, for the period `window`.
+    ///
     /// - Parameters:
-    ///   - own: the timeline of the object itself; nil if it has no pod count.
-    ///   - budgets: the timelines of the PDBs that select it.
+    ///   - own: the object's number of healthy pods over time; nil if that was not recorded.
+    ///   - budgets: the health timelines of the PDBs that select the object.
     ///   - maintenance: the periods of planned maintenance.
     ///   - observedPeriods: the periods in which the cluster was observed.
     package init(
@@ -123,7 +126,8 @@ extension AvailabilityTotals {
     package var unplannedDown: Duration { down - plannedDown }
     package var unplannedOutages: Int { outages - plannedOutages }
 
-    /// The observed share of the time in which the object may have existed.
+    /// How completely the object, such as a workload, was observed, from 0 to 1. This is the observed time, divided by
+    /// the time in which the object may have existed.
     package var coverage: Double? { share(min(observed, possibleLifetime), of: possibleLifetime) }
     /// The share of the observed time that was not downtime.
     package var availability: Double? { share(observed - down, of: observed) }
@@ -150,9 +154,9 @@ extension HealthTimeline {
         return unobserved(in: TimeRange(from: max(first, window.start), to: window.end))
     }
 
-    /// For each outage, returns how long it may have lasted before it was noticed. This is the unobserved time just
-    /// before the outage was first seen. Includes only outages that begin in `window`, and only if the object was seen
-    /// up before.
+    /// Returns, for each outage, how long it may have lasted before Evenkeel noticed it. This is the length of the gap
+    /// in observation just before the outage was first seen. Includes only outages that begin in the period `window`,
+    /// and only if the object was seen up before.
     package func detectionDelays(in window: TimeRange) -> [Duration] {
         var delays: [Duration] = []
         var lastUp: Instant?

@@ -32,9 +32,11 @@ package struct ClusterHealthTracker: Sendable {
 
     private struct SelectedPods: Sendable {
         var healthy = 0
-        /// For one PDB: the number of selected pods of each workload, without finished pods. The nil key is for pods
-        /// without a workload. A workload that lost its last pod keeps its entry with 0. So the PDB is reported as
-        /// violated, not as deleted.
+        /// For one PDB: the number of unfinished pods that it selects, by workload. The nil key is for pods without a
+        /// workload.
+        ///
+        /// A workload that has lost its last pod keeps its entry, with the value 0. Without that entry the PDB would
+        /// expect no pods, and would be reported as deleted instead of violated.
         var pods: [WorkloadID?: Int] = [:]
     }
 
@@ -49,8 +51,10 @@ package struct ClusterHealthTracker: Sendable {
     private var nodes: [String: (ready: Bool, zone: String?, isCordoned: Bool)] = [:]
     private var touched: Set<ObjectHealth.MonitoredObject> = []
 
-    /// - Parameter guarded: the workloads that each PDB selected when the PDB was last seen. A workload that has no
-    ///   pods now cannot be matched by pod labels, so this list links it to its PDB.
+    /// Counts the healthy pods in a snapshot of the cluster.
+    ///
+    /// - Parameter guarded: the workloads that each PDB selected at an earlier time. A PDB is normally matched to
+    ///   workloads through the labels of their pods. This list is needed for workloads that have no pods now.
     package init(_ cluster: Cluster, guarded: [BudgetID: [WorkloadID]] = [:]) {
         for node in cluster.nodes { apply(.node(node)) }
         for workload in cluster.workloads.values { apply(.workload(workload)) }
@@ -89,7 +93,7 @@ package struct ClusterHealthTracker: Sendable {
         }
     }
 
-    /// The readings of all workloads, PDBs and nodes, in no particular order.
+    /// The current health of all workloads, PDBs and nodes, in no particular order.
     package var readings: [ObjectHealth] {
         let subjects =
             replicas.keys.map { ObjectHealth.MonitoredObject.workload($0) } + selections.keys.map { .budget($0) }
@@ -97,8 +101,8 @@ package struct ClusterHealthTracker: Sendable {
         return subjects.compactMap(reading)
     }
 
-    /// Returns the health readings that may have changed since the last call. For a deleted object, both the healthy
-    /// and the desired count are 0.
+    /// Returns the current health of each workload, PDB and node that may have changed since the last call. For a
+    /// deleted object, both the healthy and the desired count are 0.
     package mutating func changes() -> [ObjectHealth] {
         defer { touched = [] }
         return touched.map { reading($0) ?? ObjectHealth(subject: $0, healthy: 0, wanted: 0) }
@@ -108,7 +112,8 @@ package struct ClusterHealthTracker: Sendable {
 // MARK: - Reading
 
 extension ClusterHealthTracker {
-    /// Returns the current reading. Nil for a missing object, and for a workload without a replica count.
+    /// Returns the current health of a workload, PDB or node. Nil if the object does not exist, or is a workload
+    /// without a replica count.
     private func reading(_ subject: ObjectHealth.MonitoredObject) -> ObjectHealth? {
         switch subject {
         case .workload(let id):
@@ -130,7 +135,7 @@ extension ClusterHealthTracker {
             return ObjectHealth(
                 subject: subject,
                 healthy: selection.healthy,
-                // A PDB that expects no pods requires none, regardless of `minAvailable`.
+                // If the PDB's `expectedPods` is 0, no pod needs to be healthy, whatever its `minAvailable` says.
                 wanted: expected > 0 ? budget.rule.desiredHealthy(of: expected) : 0,
                 workloads: selection.pods.filter { exists($0.key, pods: $0.value) }.keys.compactMap(\.self).sorted()
             )

@@ -22,16 +22,18 @@ package struct ErrorBudget: Hashable, Sendable {
     package var allowed: Duration
     package var spent: Duration
 
+    /// Computes the allowed and the used downtime of an SLO.
+    ///
     /// - Parameters:
-    ///   - tally: the downtime of the objects in the SLO's period.
-    ///   - time: the sum of the times in which each object of the SLO may have existed.
+    ///   - tally: the total downtime of the SLO's workloads in the SLO's period.
+    ///   - time: the time in which each of these workloads may have existed, summed over all of them.
     package init(_ objective: AvailabilitySLO, _ tally: AvailabilityTotals, over time: Duration) {
         let counted = objective.countsPlanned ? time : time - tally.plannedDown
         allowed = counted * (1 - objective.availability)
         spent = objective.countsPlanned ? tally.down : tally.unplannedDown
     }
 
-    /// The remaining downtime. Negative if the error budget is exceeded.
+    /// The downtime that the SLO still allows. Negative if the error budget is exceeded.
     package var remaining: Duration { allowed - spent }
 
     /// The used share of the error budget, where 1 means all of it. Nil if no downtime is allowed.

@@ -7,7 +7,7 @@ package struct HealthObservation: Hashable, Sendable {
         case workload(WorkloadID)
         case budget(BudgetID)
         case node(String)
-        /// Whether the scheduler may use a node.
+        /// The sample says whether the node is schedulable, that is, not cordoned.
         case schedulable(node: String)
     }
 
@@ -53,8 +53,8 @@ package protocol HealthObservationLog: Sendable {
     /// ends in the future, the clock was ahead when the span was recorded.
     func spans(endingAfter instant: Instant) async throws -> [TimeRange]
 
-    /// Begins a span (a period of uninterrupted observation) with a snapshot of the cluster. `changed` has only those
-    /// values of the snapshot that differ from the newest stored observations.
+    /// Begins a span (a period of uninterrupted observation), and stores the health values from the cluster snapshot
+    /// taken at its start. `changed` has only the values that differ from the newest stored ones.
     func beginSpan(_ changed: [HealthObservation], at instant: Instant) async throws -> Int64
 
     /// Stores the changed observations, and moves the end of the span (a period of uninterrupted observation) to
@@ -64,7 +64,7 @@ package protocol HealthObservationLog: Sendable {
     /// Records the labels that all pods of each workload have in common.
     func note(labels: [WorkloadID: Labels]) async throws
 
-    /// Deletes the observations from before `instant`. Keeps each object's last observation that still describes the
-    /// object's health at `instant`.
+    /// Deletes the health observations from before `instant`. Keeps the last of them for each workload, PDB and node,
+    /// if it is still needed to know that object's health at `instant`.
     func forget(before instant: Instant) async throws
 }

@@ -1,7 +1,9 @@
 extension HealthTimeline {
-    /// Returns the part of `window` in which the object may have existed. The part starts at the last time when the
-    /// object was seen not to exist yet. It ends when the object was seen to be permanently gone. A workload that is
-    /// scaled to zero counts as not existing.
+    /// Returns the part of the period `window` in which the object, such as a workload, may have existed. A workload
+    /// that is scaled to zero counts as not existing.
+    ///
+    /// The part starts at the last observation from before the object was created. It ends at the first observation in
+    /// which the object is gone and does not come back.
     ///
     /// - Parameter observed: the periods in which the cluster was observed, the earliest first.
     package func presence(in window: TimeRange, observed: [TimeRange]) -> TimeRange {

@@ -4,7 +4,8 @@ extension HealthTimeline {
     /// Returns the planned part of each outage that began before `end`. An outage has a planned part if it began during
     /// a maintenance. That part lasts at most until the end of the maintenance.
     ///
-    /// The whole timeline is used, so the result does not depend on the period of a report.
+    /// Outages are searched from the start of the timeline. So an outage is classified in the same way in every report,
+    /// whichever period the report covers.
     package func plannedOutages(until end: Instant, by maintenance: [TimeRange]) -> [TimeRange] {
         guard !maintenance.isEmpty, let first = steps.first?.at else { return [] }
         let outages = outages(in: TimeRange(from: first, to: end))

@@ -22,8 +22,9 @@ extension HealthTimeline {
         return HealthTimeline(merged)
     }
 
-    /// Merges the pod counts that several processes have recorded. If one process lags behind, a workload can seem to
-    /// recover briefly during an outage. Such false recoveries are removed.
+    /// Merges the timelines of healthy pods that several processes, such as a run and `evenkeel watch`, have recorded
+    /// for one workload. If one process lags behind, it reports pods as healthy that are already gone. The workload
+    /// then seems to recover briefly during an outage. Such false recoveries are removed.
     package static func counted(by sources: [HealthTimeline]) -> HealthTimeline {
         let merged = merged(sources)
         guard sources.count > 1, let first = merged.steps.first, let last = merged.steps.last else { return merged }
@@ -66,11 +67,11 @@ extension HealthTimeline {
         return DataPoint(at: instant, healthy: newest.healthy, wanted: newest.wanted)
     }
 
-    /// Returns the timeline with all time outside `spans` marked as unobserved. Each span is a period of uninterrupted
-    /// observation that began with a snapshot.
+    /// Returns the timeline with all time outside `spans` marked as unobserved. Each span is a period in which the
+    /// cluster was observed without interruption.
     ///
-    /// If a value is unchanged in that snapshot, no new entry is recorded. So the last value from before the span is
-    /// valid again at the span's start.
+    /// At the start of a span, the observer takes a snapshot, but records only the values that have changed. So if the
+    /// timeline has no entry at a span's start, the last value from before the span is used.
     package func restricted(to spans: [TimeRange]) -> HealthTimeline {
         var kept: [DataPoint] = []
         var next = 0

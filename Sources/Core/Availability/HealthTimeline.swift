@@ -1,6 +1,6 @@
 package import ClusterModel
 
-/// The number of healthy pods of one object over time.
+/// The number of healthy pods of one object, such as a workload or a PDB, over time.
 ///
 /// Each entry (a `Step`) is valid until the next entry. Nothing is known about the time before the first entry.
 package struct HealthTimeline: Hashable, Sendable {
@@ -63,8 +63,8 @@ package struct HealthTimeline: Hashable, Sendable {
         return (observed - down(in: window).duration) / observed
     }
 
-    /// False if the object was observed in `window`, and had zero desired pods all that time. That is the case for a
-    /// workload that was deleted or scaled to zero.
+    /// True if the workload may have had desired pods at some time in the period `window`. False if it was observed and
+    /// always had zero desired pods, because it was deleted or scaled to zero.
     package func isWanted(in window: TimeRange) -> Bool {
         let seen = spans(in: window).filter(\.step.observed)
         return seen.isEmpty || seen.contains { $0.step.wanted > 0 }
@@ -74,13 +74,13 @@ package struct HealthTimeline: Hashable, Sendable {
         spans(in: window).compactMap { holds($0.step) ? $0.interval : nil }.union
     }
 
-    /// Returns the step that is valid at `instant`. Nil before the first step.
+    /// Returns the timeline entry that is valid at `instant`. Nil before the first entry.
     package func step(at instant: Instant) -> DataPoint? {
         let next = indexOfStep(after: instant)
         return next > 0 ? steps[next - 1] : nil
     }
 
-    /// Returns the index of the first step after `instant`, or the number of steps if there is none.
+    /// Returns the index of the first timeline entry after `instant`. If there is none, returns the number of entries.
     package func indexOfStep(after instant: Instant) -> Int {
         var low = 0
         var high = steps.count
@@ -91,7 +91,8 @@ package struct HealthTimeline: Hashable, Sendable {
         return low
     }
 
-    /// Returns each step with the part of the window in which it is valid. Omits steps outside the window.
+    /// Returns each timeline entry together with the part of the period `window` in which the entry is valid. Omits
+    /// entries outside that period.
     func spans(in window: TimeRange) -> [(step: DataPoint, interval: TimeRange)] {
         steps.indices.compactMap { index in
             let end = index + 1 < steps.count ? steps[index + 1].at : window.end

@@ -1,5 +1,5 @@
-/// A histogram of response times with buckets that grow with the value, like an HDR histogram. Every percentile is
-/// accurate to 1/128, from microseconds to minutes. Histograms of separate periods can be added.
+/// A histogram of response times. Its buckets are wider for larger values, as in an HDR histogram. So every percentile
+/// has a relative error of at most 1/128, from microseconds to minutes. Histograms of separate periods can be added.
 package struct LatencyHistogram: Hashable, Sendable {
     private static let resolution = 7
     private static let half = 1 << resolution
@@ -42,8 +42,8 @@ package struct LatencyHistogram: Hashable, Sendable {
         return longest
     }
 
-    /// Returns the bucket of a value. Below 128, each value has its own bucket. Above, each power of two has 128
-    /// buckets.
+    /// Returns the index of the histogram bucket for a value. Below 128, each value has its own bucket. Above that,
+    /// each range between two powers of two is divided into 128 buckets.
     private static func bucket(of value: Int64) -> Int {
         let magnitude = Int64.bitWidth - 1 - value.leadingZeroBitCount
         guard value > 0, magnitude >= resolution else { return Int(value) }

@@ -1,9 +1,9 @@
 package import ClusterModel
 
-/// The period from when an object was first seen down until it was seen up again.
+/// The period from when an object, such as a workload, was first seen down until it was seen up again.
 ///
-/// If the object is down before and after a time without observation, that is one outage, not two. The unobserved time
-/// is not added to the outage's downtime.
+/// The observation of the cluster may have a gap. If the object is down both before and after the gap, that is one
+/// outage, not two. The gap is not added to the outage's downtime.
 package struct Outage: Hashable, Sendable {
     /// The time when the object was first seen down.
     package var start: Instant
@@ -38,8 +38,8 @@ extension HealthTimeline {
 
     private func unclippedOutages(until end: Instant) -> [UnclippedOutage] {
         guard let first = steps.first, let last = steps.last else { return [] }
-        // Extend the range one millisecond beyond the last timeline entry. Otherwise that entry would be left out,
-        // although it may end an outage.
+        // Extend the searched period one millisecond beyond the last timeline entry, because the end of a period is
+        // exclusive. The last entry must be included, because it may end an outage.
         let known = TimeRange(from: first.at, to: max(end, last.at + .milliseconds(1)))
         var episodes: [UnclippedOutage] = []
         for (step, interval) in spans(in: known) where step.observed {
@@ -62,7 +62,8 @@ private struct UnclippedOutage {
     var down: [TimeRange]
     var isOver = false
 
-    /// Clips the outage to the window. Nil if the object was not seen down in the window.
+    /// Returns the part of the outage that lies within the period `window`. Nil if the object was not seen down in that
+    /// period.
     func clipped(to window: TimeRange) -> Outage? {
         let parts = down.compactMap { $0.intersection(window) }
         guard let first = parts.first, let last = parts.last, let end = down.last?.end else { return nil }

@@ -1,13 +1,15 @@
 package import ClusterModel
 
-/// Stores the results of probes.
+/// Stores the results of availability probes: the requests with which Evenkeel tests from outside whether a workload
+/// answers.
 package protocol ProbeLog: Sendable {
     /// Begins a recording session: the period in which one process records the results of one probe. Returns the ID to
     /// pass to `extendProbe`.
     func beginProbe(_ id: ProbeID, at instant: Instant) async throws -> Int64
 
-    /// Stores the probe's periods of uptime and downtime, and the counts of its results in the last minutes. A period
-    /// that was stored before is replaced by its new version. `session` is the ID from `beginProbe`.
+    /// Stores new results of a probe: its periods of uptime and downtime, and the counts of its results in the last
+    /// minutes. If a period was stored before and has grown since, the stored period is replaced. `session` is the ID
+    /// that `beginProbe` has returned.
     func extendProbe(
         _ session: Int64,
         with spans: [ProbeStatusPeriod],

@@ -63,15 +63,17 @@ package struct ProbeResultCounts: Hashable, Sendable {
 /// The measurements of one probe in a report's period, merged from all processes that ran the probe.
 package struct ProbeMeasurements: Hashable, Sendable {
     package var id: ProbeID
-    /// The probe's results as a health timeline. The workload counts as one desired pod, which is healthy while the
-    /// probe succeeds.
+    /// The probe's results as a `HealthTimeline`, which normally counts healthy pods. Here the desired count is always
+    /// 1. The healthy count is 1 while the probe succeeds, and 0 while it fails.
     package var timeline: HealthTimeline
-    /// For each outage, keyed by its start: the time from the start of the last successful probe to the start of the
-    /// outage.
+    /// For each outage: the time between the last successful probe and the start of the outage. The outage may really
+    /// have begun at any moment in that time. The key is the start of the outage.
     package var timesSinceLastSuccess: [Instant: Duration]
-    /// The counts of the results. Nil if they are not counted.
+    /// The counts of the probe's results. Nil if the results were not counted.
     package var counts: ProbeResultCounts?
 
+    /// Merges the results that several processes have recorded for the same probe.
+    ///
     /// - Parameter sources: one list for each process that ran the probe. Each list has the periods of uptime and
     ///   downtime in chronological order.
     package init(_ id: ProbeID, sources: [[ProbeStatusPeriod]], counts: ProbeResultCounts? = nil) {

@@ -31,8 +31,8 @@ package struct ProbeStatusPeriod: Hashable, Sendable {
 /// Turns probe results into periods of uptime and downtime. A new period begins whenever the result changes.
 ///
 /// A result is valid from the start of its probe until the start of the next probe. So downtime lasts from the first
-/// failed probe to the next successful one. The time after a probe that could not run counts as unobserved. So does a
-/// pause of more than two probe intervals.
+/// failed probe to the next successful one. Two kinds of time count as unobserved: the time after a probe that could
+/// not run, and a pause of more than two probe intervals.
 package struct ProbeTimelineBuilder: Sendable {
     private let maxPause: Duration
     private var current: ProbeStatusPeriod?

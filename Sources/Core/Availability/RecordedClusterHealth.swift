@@ -6,11 +6,11 @@ package struct RecordedClusterHealth: Hashable, Sendable {
     package var spans: [TimeRange] = []
     package var workloads: [WorkloadID: HealthTimeline] = [:]
     package var budgets: [BudgetID: HealthTimeline] = [:]
-    /// The Ready condition of each node over time. Each node counts as one desired pod, which is healthy while the node
-    /// is Ready.
+    /// The Ready condition of each node over time. A `HealthTimeline` normally counts healthy pods. Here the count is 1
+    /// while the node is Ready, and otherwise 0.
     package var nodes: [String: HealthTimeline] = [:]
-    /// Whether each node was schedulable over time. Each node counts as one desired pod, which is unhealthy while the
-    /// node is cordoned, by Evenkeel or by any other actor.
+    /// Whether each node was schedulable over time. A `HealthTimeline` normally counts healthy pods. Here the count is
+    /// 0 while the node is cordoned, by Evenkeel or by any other user or tool, and otherwise 1.
     package var schedulable: [String: HealthTimeline] = [:]
     /// All workloads that each PDB has ever selected.
     package var selections: [BudgetID: [WorkloadID]] = [:]

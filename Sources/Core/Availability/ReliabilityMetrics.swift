@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Computes MTTR and MTBF from outages. Each result is nil if there are no values.
+/// Computes the mean time to repair (MTTR) and the mean time between failures (MTBF) from outages. A result is nil if
+/// there are too few outages to compute it.
 package enum ReliabilityMetrics {
     /// MTTR: the mean observed length of the outages that ended.
     package static func toRepair(_ outages: some Sequence<Outage>) -> Duration? {

@@ -6,18 +6,19 @@ package struct AddOn: Hashable, Sendable, Decodable {
     /// The image repositories, without registry, whose tag is the add-on's version. A name without a slash matches
     /// under any path, because registry mirrors may use other paths.
     package var images: [String]
-    /// Some distributions install and upgrade their own copy of the add-on. For each such distribution, such as `rke2`:
-    /// the image repositories of that copy.
+    /// The image repositories of the add-on's copies that distributions install and upgrade themselves. The key is the
+    /// distribution's name, such as `rke2`.
     package var shipped: [String: [String]]?
     /// True if the maintainers list tested versions instead of supported versions.
     package var tested: Bool?
-    /// True if the add-on is normally installed together with the control plane. Such an add-on is checked only in
-    /// clusters with a managed control plane.
+    /// True if the add-on is normally installed together with the control plane. Evenkeel checks the version of such an
+    /// add-on only if a provider manages the cluster's control plane.
     package var bundled: Bool?
     /// Maps each release of the add-on, such as `3.28`, to the Kubernetes minor versions that it supports, such as
     /// `1.27-1.30`. `-1.30` means no lower limit. Empty if the maintainers publish no upper limits.
     package var releases: [String: String]
-    /// From this release of the add-on on, the maintainers no longer state a newest supported Kubernetes version.
+    /// The first release of the add-on for which its maintainers state no maximum Kubernetes version. The same holds
+    /// for all later releases.
     package var noLimitFrom: String?
     /// The advice for users of an add-on that gets no more releases; nil while it is maintained.
     package var retired: String?
@@ -27,8 +28,9 @@ package struct AddOn: Hashable, Sendable, Decodable {
     /// The newest Kubernetes version that a release supports.
     enum MaxKubernetesVersion: Hashable {
         case stated(minor: Int)
-        /// The installed release is not in the table, but the later release `ofRelease` is. That later release supports
-        /// Kubernetes up to `minor`. The installed release is assumed to support no newer version.
+        /// An upper bound for an add-on release that the compatibility table does not list. The table lists the later
+        /// release `ofRelease`, which supports Kubernetes up to `minor`. Evenkeel assumes that the older, installed
+        /// release supports no newer Kubernetes version either.
         case atMost(minor: Int, ofRelease: String)
         case unlimited
         case unknown
@@ -50,7 +52,7 @@ package struct AddOn: Hashable, Sendable, Decodable {
         }
     }
 
-    /// The newest minor of Kubernetes that any release works with.
+    /// The newest Kubernetes minor version that any release of the add-on supports.
     var newestMinor: Int? { rows.map(\.newestMinor).max() }
 
     func limit(of release: Version?) -> MaxKubernetesVersion {

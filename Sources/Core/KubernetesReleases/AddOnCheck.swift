@@ -8,16 +8,19 @@ package struct AddOnCheck: Sendable {
         package var fix: String
     }
 
-    /// Distributions often ship an add-on release that officially supports only older Kubernetes minor versions. A lag
-    /// of up to this many minor versions is normal. With a larger lag, Evenkeel assumes that the distribution does not
-    /// upgrade the add-on.
+    /// By how many Kubernetes minor versions an add-on that a distribution ships may normally lag behind. Distributions
+    /// often ship an add-on release that officially supports only older Kubernetes versions. If the lag is larger,
+    /// Evenkeel assumes that the distribution does not upgrade the add-on.
     private static let usualLagOfDistribution = 3
 
     private var checked: [(running: RunningAddOn, row: AddOn)] = []
     /// A short description of each recognized add-on.
     private var recognised: [String] = []
 
-    /// - Parameter isManaged: True if no node of the cluster runs an API server.
+    /// Finds the cluster's add-ons in the compatibility table, and decides which of them must be checked.
+    ///
+    /// - Parameter isManaged: True if a provider manages the control plane, so that no node of the cluster runs an API
+    ///   server.
     package init(_ cluster: Cluster, isManaged: Bool, table: AddOnTable = .standard) {
         for running in cluster.upgradeCheckData.addOns.sorted(by: { $0.description < $1.description }) {
             guard let row = table.byName[running.name], isManaged || row.bundled != true else { continue }
@@ -39,9 +42,9 @@ package struct AddOnCheck: Sendable {
         guard let distribution = KubernetesDistribution.allCases.first(where: { $0.key == addOn.shippedBy }),
             let present = cluster.nodes.compactMap(\.kubeletVersion).filter({ $0.distribution == distribution }).min()
         else { return nil }
-        // A plan may upgrade through several minor versions. While later upgrades are planned, the cluster data still
-        // shows the add-on's original release. So compare that release with the Kubernetes version at the start of the
-        // plan.
+        // Find the Kubernetes version that the cluster had at the start of the plan. In an upgrade through several
+        // minor versions, the planner simulates the new Kubernetes versions, but not new add-on releases. So the
+        // add-on's release must be compared with the original Kubernetes version.
         let firstHop = cluster.upgradeCheckData.passedMinors.values.joined().min()
         let start = min(present.minor, firstHop.map { $0 - 1 } ?? present.minor)
         switch limit {

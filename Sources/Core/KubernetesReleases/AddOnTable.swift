@@ -1,6 +1,6 @@
 package import ClusterModel
 
-/// All add-ons that are known, and how their images are recognised.
+/// The table of all add-ons that Evenkeel knows, with the image names by which they are recognized.
 package struct AddOnTable: Sendable {
     /// The name of an add-on's image repository, split into words at slashes, hyphens and underscores.
     private struct ImagePattern {
@@ -40,9 +40,9 @@ package struct AddOnTable: Sendable {
 
     /// Identifies the add-on that uses this image. Nil for an unknown image.
     ///
-    /// Registry mirrors change a path such as `calico/node` in two ways. Some mirrors join its parts, as in
-    /// `mirrored-calico-node`. Others keep only `node`. Such a short name is ambiguous, so the workload's name must
-    /// then match the add-on too.
+    /// Registry mirrors may change an image path such as `calico/node`. Some join its parts, as in
+    /// `mirrored-calico-node`. Others keep only `node`, which is ambiguous. Such a short name counts only if the name
+    /// of the workload also matches the add-on.
     package func addOn(ofImage image: String, in workload: String = "") -> RunningAddOn? {
         let plain = image.prefix { $0 != "@" }
         let tag = Self.lastPart(of: plain).drop { $0 != ":" }
@@ -53,7 +53,8 @@ package struct AddOnTable: Sendable {
             guard pattern.lastPart == lastPart, pattern.shippedBy == nil else { return false }
             return !pattern.hasFolder || Self.words(of: workload[...]).reversed().starts(with: pattern.words.reversed())
         }
-        // The tag looks like `v3.28.1` or `stable-2.14.10`.
+        // Read the add-on's version from the image tag, starting at the first digit. A tag looks like `v3.28.1` or
+        // `stable-2.14.10`.
         return found.map {
             RunningAddOn(name: $0.addOn, release: Version(tag.drop { !$0.isWholeNumber }), shippedBy: $0.shippedBy)
         }

@@ -1,5 +1,7 @@
 /// Knows which operating systems use cgroup v1 by default.
 enum CgroupDefaults {
+    /// True if the operating system uses cgroup v1 by default.
+    ///
     /// - Parameter image: The OS image that a node reports.
     static func usesV1(on image: String) -> Bool { systems.contains(where: "\(image) ".hasPrefix) }
 

@@ -3,11 +3,13 @@ import Yams
 
 /// Parses the configuration file of a Kubernetes component into equivalent arguments.
 package enum ComponentConfigParser {
+    /// Converts the settings in a component's configuration file into arguments. Returns only the arguments that some
+    /// Kubernetes release removes or changes.
+    ///
     /// - Parameters:
     ///   - text: One or more YAML or JSON documents. Other text is ignored.
     ///   - node: The node that has the file. Nil if all nodes share it.
     ///   - source: The name of the file or object, for messages.
-    /// - Returns: Only the arguments that some Kubernetes release removes or changes.
     package static func arguments(in text: String, on node: String? = nil, source: String) -> [ComponentArgument] {
         guard let parser = try? Parser(yaml: text) else { return [] }
         var found: [ComponentArgument] = []
@@ -27,7 +29,8 @@ package enum ComponentConfigParser {
         case "KubeSchedulerConfiguration": "kube-scheduler"
         case "KubeControllerManagerConfiguration": "kube-controller-manager"
         case "ClusterConfiguration", "InitConfiguration", "JoinConfiguration": "kubeadm"
-        // Audit, encryption, admission and authentication files all belong to the API server.
+        // Any other kind of configuration, such as for audit, encryption, admission or authentication, belongs to the
+        // API server.
         default: "kube-apiserver"
         }
     }
@@ -44,7 +47,8 @@ package enum ComponentConfigParser {
         let source: String
         var found: [ComponentArgument] = []
 
-        /// The maximum number of arguments. Nested YAML anchors can expand a small file enormously.
+        /// The maximum number of arguments that are read from a configuration file. A limit is needed, because nested
+        /// YAML anchors can expand a small file enormously.
         private static let maxArguments = 10_000
 
         mutating func read(_ value: Yams.Node, of component: String, at path: String) {

@@ -1,11 +1,12 @@
 package import ClusterModel
 
-/// The `--emulated-version` flags of a control plane. Includes flags that name the current minor version, which have no
-/// effect until the next upgrade.
+/// The `--emulated-version` flags that are set on the control plane. Also includes flags that name the minor version
+/// which the control plane already runs. Such a flag has no effect now, but would keep the old behavior after the next
+/// upgrade.
 package struct EmulatedVersionFlags: Sendable {
-    /// The oldest version that a flag names.
+    /// The oldest version that any of the `--emulated-version` flags names.
     package let version: Version
-    /// The nodes and configuration objects that have the flag, sorted.
+    /// The nodes and configuration objects in which `--emulated-version` is set, sorted.
     package let locations: [String]
 
     /// Advice for the user on removing the `--emulated-version` flags. Not used during a trial upgrade (a control-plane
@@ -14,10 +15,11 @@ package struct EmulatedVersionFlags: Sendable {
         "remove --emulated-version from kube-apiserver, kube-controller-manager and kube-scheduler, on one node at a time; "
         + "with kubeadm it stands in /etc/kubernetes/manifests and in the ConfigMap kube-system/kubeadm-config"
 
-    /// - Returns: nil if the cluster shows no such flag.
+    /// Collects the `--emulated-version` flags of the cluster's control plane. Returns nil if the cluster shows no such
+    /// flag.
     package init?(in cluster: Cluster) {
         let flags = cluster.upgradeCheckData.arguments.filter { $0.name == ComponentArgument.emulatedVersion }
-        // The value is `1.33` or `kube=1.33`.
+        // Parse the version in each `--emulated-version` flag. The flag's value has the form `1.33` or `kube=1.33`.
         let named = flags.compactMap { $0.value.split(separator: "=").last.flatMap { Version($0) } }
         guard let version = (named + [cluster.emulatedVersion].compactMap(\.self)).min() else { return nil }
         self.version = version

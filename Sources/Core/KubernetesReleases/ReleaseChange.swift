@@ -17,12 +17,14 @@ package struct ReleaseChange: Hashable, Sendable, Decodable {
 
     /// The first Kubernetes minor version that has this change, for example 35 for 1.35.
     package var minor: Int
-    /// The affected component. Nil means all components that have the argument.
+    /// The affected Kubernetes component, such as `kubelet`. If nil, the change affects every component that has the
+    /// flag or feature gate.
     package var component: String?
     package var kind: Kind
     /// The name that users would search for: a flag, a feature gate, or `policy/v1beta1/PodSecurityPolicy`.
     package var name: String
-    /// The value of the feature gate that is rejected. Nil if the gate was removed.
+    /// For a feature gate that was locked to one value: the other value, which the component now rejects. Nil if the
+    /// feature gate was removed.
     package var set: String?
     /// True if objects that are stored in the removed API version become unreadable, because no remaining API version
     /// can read them.
@@ -41,7 +43,8 @@ package struct ReleaseChange: Hashable, Sendable, Decodable {
     package var successor: String?
     /// Extra conditions that must hold for the change to apply. Nil if the change applies wherever `name` is used.
     package var when: Condition?
-    /// The Kubernetes minor version whose kubeadm upgrade removes the argument from each node.
+    /// The Kubernetes minor version in which `kubeadm upgrade` cleans up this obsolete argument, by removing it from
+    /// each node.
     package var cleaner: Int?
     /// The source of this information: a file in the Kubernetes source code, or a pull request or issue of
     /// kubernetes/kubernetes.
@@ -66,17 +69,17 @@ package struct ReleaseChange: Hashable, Sendable, Decodable {
         package var values: [String]?
         /// The change applies only if the argument has none of these values.
         package var except: [String]?
-        /// The change applies only if the argument's comma-separated list does not contain this value.
+        /// The change applies only if this value is missing from the checked argument, which is a comma-separated list.
         package var without: String?
         /// The change applies only if the argument's value is a path below this folder.
         package var under: String?
-        /// Exceptions to `under`: the change does not apply if the argument's value is a path below one of these
-        /// folders.
+        /// The folders that are exceptions to the `under` condition. The change does not apply if the argument's value
+        /// is a path below one of these folders.
         package var exceptUnder: [String]?
         /// The change applies only to nodes with this container runtime.
         package var runtime: String?
-        /// The change applies only to versions older than this one. The checked version is that of the node's container
-        /// runtime, or the value of the argument.
+        /// A version limit: the change applies only to older versions. If `runtime` is set, the version of the node's
+        /// container runtime is compared. Otherwise the value of the checked argument is compared.
         package var before: String?
         /// If true, the change applies only to nodes that have devices, such as GPUs.
         package var devices: Bool?
@@ -84,26 +87,28 @@ package struct ReleaseChange: Hashable, Sendable, Decodable {
         package var kernel: String?
         /// The change applies only to nodes with this cgroup version.
         package var cgroups: Int?
-        /// The change applies only to nodes whose etcd member is older than this version.
+        /// An etcd version. The change applies only to nodes that run an etcd member with an older version.
         package var member: String?
         /// For a distribution with embedded etcd, such as k3s: the first releases of the distribution whose etcd is new
         /// enough for this change.
         package var fixedIn: [String]?
         /// If true, the change applies only to a node that runs an API server, in a cluster with several API servers.
         package var servers: Bool?
-        /// The change applies only if the node's minor version before the upgrade is older than this minor version.
+        /// A Kubernetes minor version. The change applies only to nodes that start the upgrade from an older minor
+        /// version.
         package var from: Int?
         /// If true, the change applies only if the upgrade's target is exactly the minor version that introduces the
         /// change.
         package var lands: Bool?
         /// The change applies only if the cluster has objects of this kind, or objects that use this feature.
         package var objects: String?
-        /// The change applies only if the cluster runs this add-on, in the copy that the Kubernetes distribution itself
-        /// installs.
+        /// The name of an add-on. The change applies only if the cluster runs this add-on, and the Kubernetes
+        /// distribution itself has installed it.
         package var addOn: String?
         /// The change applies only if some pods use this deprecated feature.
         package var pods: DeprecatedPodFeature?
-        /// For a volume type: only nodes without the replacement CSI driver are affected.
+        /// For a change about a volume type. If true, the change affects only nodes that lack the CSI driver that
+        /// replaces the volume type.
         package var driver: Bool?
         /// The change applies to every upgrade.
         package var always: Bool?
@@ -154,7 +159,7 @@ extension ReleaseChange {
     /// Whether an upgrade from minor `old` to minor `new` includes this change.
     package func isCrossed(from old: Int?, to new: Int) -> Bool { minor <= new && (old.map { $0 < minor } ?? true) }
 
-    /// True if the change affects nodes, and not API objects or clients.
+    /// True if the change affects nodes. False if it affects API objects or API clients.
     package var affectsNodes: Bool {
         kind != .api && kind != .volume && when?.objects == nil && when?.pods == nil && when?.addOn == nil
     }
@@ -187,10 +192,11 @@ extension ReleaseChange {
     }
 }
 
-/// Identifies an entry of the release table in machine-readable output.
+/// Identifies one change in a Kubernetes release (one entry of `kubernetes.json`) in machine-readable output.
 package struct ReleaseChangeID: Hashable, Sendable, Codable {
     package var minor: Int
-    /// The affected component, or `any` for all components that have the argument.
+    /// The affected Kubernetes component, such as `kubelet`. The value `any` means every component that has the flag or
+    /// feature gate.
     package var component: String
     package var kind: String
     package var name: String

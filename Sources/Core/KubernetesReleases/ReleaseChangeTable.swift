@@ -9,20 +9,23 @@ package struct ReleaseChangeTable: Sendable {
     private let arguments: [String: [ReleaseChange]]
     private let gates: [String: [ReleaseChange]]
     private let apis: [APIVersion: ReleaseChange]
-    /// Changes that affect file paths in any argument.
+    /// The release changes that apply to any component argument whose value is a path in a certain folder.
     private let paths: [ReleaseChange]
     /// The release changes that remove a volume type, by volume type. Each list starts with the oldest minor version.
     private let volumes: [String: [ReleaseChange]]
     /// The changes about obsolete arguments that kubeadm once wrote on the nodes. kubeadm removes each such argument
     /// only during the upgrade to one specific release.
     let kubeadmCleanups: [ReleaseChange]
-    /// Changes that affect a node itself.
+    /// The release changes that affect a node itself, for example because of its kernel or container runtime.
     package let nodeChanges: [ReleaseChange]
-    /// Changes that affect pods or other objects, and notes for every upgrade.
+    /// The release changes that affect pods or other API objects. Also contains general notes that apply to every
+    /// upgrade.
     package let objectChanges: [ReleaseChange]
-    /// The newest Kubernetes minor version that the table covers completely, from the Kubernetes source code. It is the
-    /// newest version with entries about feature gates, because every release removes some. Entries for later versions
-    /// are only announced changes.
+    /// The newest Kubernetes minor version that the table covers completely, based on the Kubernetes source code. For
+    /// later versions, the table has only announced changes.
+    ///
+    /// Every release removes some feature gates. So this value is computed as the newest version that has entries about
+    /// feature gates.
     package let lastKnownMinor: Int
 
     package static let kubernetes = ReleaseChangeTable(
@@ -74,7 +77,7 @@ package struct ReleaseChangeTable: Sendable {
         return version.map { Version(major: $0.major, minor: $0.minor, patch: 0) }
     }
 
-    /// Whether some release stops mounting this volume type by itself.
+    /// Whether some Kubernetes release removes the kubelet's built-in support for this volume type.
     package func removes(volume kind: String) -> Bool { volumes[kind] != nil }
 
     package var volumeKinds: [String] { volumes.keys.sorted() }
@@ -85,11 +88,12 @@ package struct ReleaseChangeTable: Sendable {
     /// The changes of all releases that affect this argument.
     package func changes(affecting argument: ComponentArgument) -> [ReleaseChange] {
         var found = paths.filter { $0.affects(argument) }
-        // A configuration path is matched by its end, such as `kms.apiVersion`.
+        // For a setting in a configuration file, the table lists only the last keys of the path, such as
+        // `kms.apiVersion`. So match the end of the path.
         let parts = argument.name.split(separator: ".")
         let ends = argument.name.hasPrefix("--") ? [] : parts.indices.map { parts[$0...].joined(separator: ".") }
-        // The table lists a removed plugin under the `--enable-…` flag. The `--disable-…` flag rejects a removed plugin
-        // too, so look it up under the same name.
+        // A removed plugin is rejected by both the `--enable-…` flag and the `--disable-…` flag. The table lists the
+        // plugin only under `--enable-…`, so use that flag name for the lookup.
         let enabling = argument.name.replacing("--disable-", with: "--enable-")
         for name in Set(ends + [argument.name, enabling]) {
             found += (arguments[name] ?? []).filter { $0.affects(argument) }
@@ -146,7 +150,7 @@ extension ReleaseChange {
         return when.values != nil || when.except != nil || when.without != nil || when.before != nil
     }
 
-    /// True for a change of kubeadm that affects the arguments of other components.
+    /// True if the change is listed under kubeadm, but is about the arguments of other components, such as the kubelet.
     private var isKubeadmChange: Bool { component == "kubeadm" && when?.components == nil }
 
     /// Parses a version, and also accepts a bare major such as `2`.

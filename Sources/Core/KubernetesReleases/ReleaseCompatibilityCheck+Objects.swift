@@ -2,10 +2,13 @@ import ClusterModel
 
 /// Checks API objects and API clients against the changes of Kubernetes releases.
 extension ReleaseCompatibilityCheck {
+    /// Finds the problems that the upgrade causes for API objects and API clients, such as removed API versions or
+    /// volume types.
+    ///
     /// - Parameters:
-    ///   - old: The minor of the API server before the upgrade. Nil if unknown.
-    ///   - kubelets: The oldest kubelet minor of the selected nodes. Nil if unknown.
-    ///   - new: The target minor.
+    ///   - old: The minor version of the API server before the upgrade. Nil if unknown.
+    ///   - kubelets: The oldest kubelet minor version of the selected nodes. Nil if unknown.
+    ///   - new: The target minor version.
     package func objectIssues(from old: Int?, kubelets: Int?, to new: Int) -> [UpgradeIssue] {
         writtenAPIs(old, new) + requestedAPIs(old, new) + volumeIssues(kubelets, new) + usageIssues(old, new)
     }
@@ -54,8 +57,8 @@ extension ReleaseCompatibilityCheck {
         }
     }
 
-    /// Finds volume types that the new kubelet cannot mount. Migrated types still work on nodes that have the CSI
-    /// driver.
+    /// Finds volume types that the new kubelet cannot mount. A volume type that was migrated to a CSI driver still
+    /// works on nodes that have that driver.
     private func volumeIssues(_ old: Int?, _ new: Int) -> [UpgradeIssue] {
         cluster.upgradeCheckData.uses.sorted { $0.key < $1.key }.flatMap { kind, objects -> [UpgradeIssue] in
             guard let fact = table.removals(ofVolume: kind).first(where: { $0.isCrossed(from: old, to: new) }) else {

@@ -11,13 +11,15 @@ package struct ReleaseCompatibilityCheck: Sendable {
     let cluster: Cluster
     let table: ReleaseChangeTable
     let servers: Set<String>
-    /// The arguments by node. Arguments for all nodes have the empty string as key.
+    /// The arguments of the Kubernetes components, by node name. Arguments that apply to all nodes have the empty
+    /// string as key.
     private let arguments: [String: [ComponentArgument]]
     private let nodeMatches: [String: [Match]]
-    /// The name of the cluster-wide configuration that sets an affected argument, for messages. The key is the name of
-    /// the release change and the component.
+    /// Where each affected argument comes from: the name of the cluster-wide configuration that sets it. Messages show
+    /// this name. The key has two parts: the name of the release change, and the component.
     private let origins: [[String]: String]
-    /// The affected arguments from configurations that all nodes share, each with the release change that affects it.
+    /// The component arguments that a change in a Kubernetes release affects, each paired with that change. Lists only
+    /// arguments from configurations that all nodes share.
     private let sharedMatches: [Match]
     /// True if the cluster is known to use kubeadm, or probably uses it (see `looksLikeKubeadm`).
     let mayBeKubeadm: Bool
@@ -25,7 +27,9 @@ package struct ReleaseCompatibilityCheck: Sendable {
     /// embedded etcd has no pod from which its own version could be read.
     private let builtInMembers: [String: Version]
 
-    /// - Parameter servers: the nodes that serve the API.
+    /// Prepares the check: finds the component arguments in the cluster that the changes in `table` affect.
+    ///
+    /// - Parameter servers: The names of the nodes that run an API server.
     package init(_ cluster: Cluster, servers: Set<String>, table: ReleaseChangeTable = .kubernetes) {
         (self.cluster, self.servers, self.table) = (cluster, servers, table)
         arguments = Dictionary(grouping: cluster.upgradeCheckData.arguments) { $0.node ?? "" }
@@ -47,12 +51,12 @@ package struct ReleaseCompatibilityCheck: Sendable {
         builtInMembers = cluster.builtInMembers
     }
 
-    /// The issues of upgrading one node.
+    /// Finds the problems that changes in Kubernetes releases cause when this node is upgraded.
     ///
     /// - Parameters:
-    ///   - old: The node's minor before the upgrade. Nil if unknown.
-    ///   - new: The target minor.
-    ///   - handled: Whether the playbook's steps take care of an argument.
+    ///   - old: The node's minor version before the upgrade. Nil if unknown.
+    ///   - new: The target minor version.
+    ///   - handled: Returns true if the playbook's steps take care of the given component argument.
     package func issues(
         of node: Node,
         from old: Int?,
@@ -73,7 +77,8 @@ package struct ReleaseCompatibilityCheck: Sendable {
         return found + skippedKubeadmCleanups(node, old, new, handled)
     }
 
-    /// One issue for all these nodes, whose etcd is too old for the release.
+    /// Creates a single issue for all `nodes`. The issue says that their etcd members are too old for the new
+    /// Kubernetes release.
     package func issue(_ fact: ReleaseChange, ofMembers nodes: [String]) -> UpgradeIssue {
         issue(fact, subject(of: fact, members: nodes), weight: nil)
     }
@@ -94,14 +99,16 @@ package struct ReleaseCompatibilityCheck: Sendable {
         return result
     }
 
-    /// The etcd version that the node will have after the minor upgrades that the plan contains so far.
+    /// The version of the node's etcd member. Takes into account the minor upgrades that are already planned for the
+    /// node, because those may upgrade etcd too.
     private func memberVersion(on node: String) -> Version? {
         guard let present = cluster.memberVersions[node] else { return nil }
         let brought = cluster.upgradeCheckData.passedMinors[node, default: []].compactMap(table.etcdMinor).max()
         return brought.flatMap { $0.hasLaterMinor(than: present) ? $0 : nil } ?? present
     }
 
-    /// Whether the node runs this component, and so uses its shared configuration.
+    /// Whether the node runs this Kubernetes component. If so, the component's cluster-wide configuration applies to
+    /// the node.
     private func runs(_ component: String, on node: Node) -> Bool {
         component == "kubelet" ? true : servers.isEmpty || servers.contains(node.name)
     }
@@ -132,9 +139,10 @@ package struct ReleaseCompatibilityCheck: Sendable {
         )
     }
 
-    /// kubeadm removes some obsolete arguments from a node only during the upgrade to one specific minor version.
-    /// Reports an issue if the node's upgrade skips that version. Applies to nodes whose arguments were not read; such
-    /// nodes are assumed to have the argument.
+    /// Reports an issue if the node's upgrade skips a minor version in which kubeadm removes an obsolete argument.
+    /// kubeadm removes such an argument only during the upgrade to exactly that version.
+    ///
+    /// Checks only nodes whose arguments Evenkeel has not read, and assumes that they have the argument.
     private func skippedKubeadmCleanups(
         _ node: Node,
         _ old: Int?,
@@ -187,17 +195,19 @@ extension ReleaseCompatibilityCheck {
         return when.lands != true || fact.minor == new
     }
 
-    /// True if the etcd that is embedded in the node's distribution, such as k3s, is too old for the change. A version
-    /// without a patch number counts as the newest patch. False once any etcd node has the change's Kubernetes minor
-    /// version, because the other nodes must then follow.
+    /// True if the etcd that is embedded in the node's distribution, such as k3s, is too old for the release change. A
+    /// distribution version without a patch number is assumed to be the newest patch.
+    ///
+    /// False if any etcd node already runs the Kubernetes minor version of the change. The upgrade has then begun, and
+    /// the other nodes must not be blocked.
     private func hasOldBuiltInMember(_ node: Node, _ fact: ReleaseChange, _ fixedIn: [Version]) -> Bool {
         guard let release = builtInMembers[node.name], release.distribution?.key == fact.component else { return false }
         return release.patch != nil && !fixedIn.contains(where: release.reaches)
             && builtInMembers.values.allSatisfy { $0.minor < fact.minor }
     }
 
-    /// Describes how the release change affects the node. If `weight` is set, it replaces the change's usual severity.
-    /// Nil if the node is not affected.
+    /// Describes how the release change affects the node, for example `worker-1 has cgroup v1`. Nil if the node is not
+    /// affected. If `weight` is set in the result, it replaces the usual severity of the change.
     private func subject(of fact: ReleaseChange, _ node: Node) -> (text: String, weight: ReleaseChange.Severity?)? {
         guard let when = fact.when else { return nil }
         if when.cgroups != nil { return cgroupSubject(of: node, fact) }
@@ -245,7 +255,8 @@ extension Cluster {
 }
 
 extension ReleaseChange {
-    /// The default effect for this kind of change.
+    /// The text that tells the user what the change causes, for example that the component does not start. Used if the
+    /// change has no `effect` of its own.
     fileprivate var defaultEffect: String {
         switch kind {
         case .gate where set != nil: "the program refuses that value, and does not start"

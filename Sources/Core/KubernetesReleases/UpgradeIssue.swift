@@ -4,7 +4,8 @@ package import ClusterModel
 package struct UpgradeIssue: Hashable, Sendable {
     package var change: ReleaseChange
     package var severity: ReleaseChange.Severity
-    /// Names the affected thing and the effect on it.
+    /// The message for the user. It names the affected node, object or argument, and says what the Kubernetes release
+    /// does to it.
     package var message: String
     package var fix: LocalizableMessage
     /// The affected component. Nil if the release change names none.
@@ -14,8 +15,9 @@ package struct UpgradeIssue: Hashable, Sendable {
     /// (a control-plane upgrade that can still be rolled back).
     package var isOutsideTrial: Bool { change.kind == .etcd || ["etcd", "kubelet", "kube-proxy"].contains(component) }
 
-    /// - Parameter subject: The start of the message, which names what is affected. The version and the effect are
-    ///   appended, for example `: from 1.35 on …`.
+    /// Creates an issue, and builds its message in the form `SUBJECT: from 1.35 on EFFECT`.
+    ///
+    /// - Parameter subject: The start of the message, which names the affected node, object or argument.
     init(
         _ change: ReleaseChange,
         _ subject: String,

@@ -4,7 +4,7 @@ package import KubernetesReleases
 /// A result of the preflight checks, which the user should see before the first cordon.
 package struct Finding: Hashable, Sendable {
     package enum Severity: String, Hashable, Sendable, Codable, CaseIterable {
-        /// The node cannot be drained.
+        /// A blocking finding: the node cannot be drained.
         case obstacle
         /// The plan can run, but users may notice an effect.
         case warning
@@ -19,8 +19,10 @@ package struct Finding: Hashable, Sendable {
     /// The number of affected pods. `pod` is the first of them.
     package var pods: Int
     package var budget: BudgetID?
-    /// The name to use in a waiver, with which the user accepts this finding: a pod, PDB, workload or node. Nil if the
-    /// finding cannot be waived. If the finding reports an unused waiver, this is the whole text of that waiver.
+    /// The name of the pod, PDB, workload or node that the user must give in a waiver to accept this finding. Nil if
+    /// the finding cannot be accepted.
+    ///
+    /// Special case: a finding that reports an unused waiver stores the whole text of that waiver here.
     package var subject: String?
     /// The affected workload.
     package var workload: WorkloadID?

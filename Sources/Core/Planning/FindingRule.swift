@@ -41,7 +41,8 @@ extension Finding {
         case emptyBudget = "empty-budget"
         /// The disruption controller has not computed the status of a PDB, or cannot.
         case uncountedBudget = "uncounted-budget"
-        /// A Kubernetes operator manages the PDB, and relaxes it automatically once a node is cordoned.
+        /// A Kubernetes operator (a controller) manages a PDB, and relaxes the PDB automatically once a node is
+        /// cordoned.
         case operatorBudget = "operator-budget"
         /// Data in an emptyDir volume is lost, or data in a host folder stays behind.
         case emptyDirectory = "empty-directory"
@@ -53,7 +54,8 @@ extension Finding {
         case nodeNotReady = "node-not-ready"
         /// The Kubernetes version skew policy forbids this upgrade.
         case versionSkew = "version-skew"
-        /// The upgrade path includes a minor for which no patch release is specified.
+        /// The upgrade passes through a minor version, such as 1.36, for which the user has not specified a patch
+        /// release.
         case unnamedPatch = "unnamed-patch"
         /// A Kubernetes release on the upgrade path requires a change on a node.
         case versionNote = "version-note"
@@ -65,7 +67,8 @@ extension Finding {
         case addOn = "add-on"
         /// A node is already at or above the target version.
         case alreadyAtVersion = "already-there"
-        /// The control plane has so few members that the API is down while one member is down.
+        /// The control plane has too few nodes available. The Kubernetes API would be down while one control-plane node
+        /// is drained.
         case controlPlaneQuorum = "control-plane-quorum"
         /// A node cannot be upgraded, because the control-plane nodes must go first and some of them cannot be
         /// upgraded.
@@ -111,12 +114,13 @@ extension Finding {
         case wrongNode = "wrong-node"
         /// Some pods are already Pending, and compete for capacity.
         case pendingPods = "pending-pods"
-        /// An evicted pod is expected to stay Pending until its own node is back. The scheduler may instead preempt
-        /// other pods to place it.
+        /// The scheduler may preempt other pods to place an evicted pod. The plan instead expects the evicted pod to
+        /// stay Pending until its own node is back.
         case preemption
         /// Job pods restart their work from the beginning when they are evicted.
         case jobRunning = "job-running"
-        /// Volumes or Services can only be reached at the address of a node.
+        /// Clients reach a volume or a Service only at the IP address of one node, so a drain of that node affects
+        /// them.
         case neededAddress = "needed-address"
         /// The playbook is made for another kind of plan, distribution or operating system.
         case playbookRequirement = "playbook-requirement"
@@ -134,8 +138,8 @@ extension Finding {
 }
 
 extension Finding.Rule {
-    /// The rules about running the playbook on a node. For these findings, `subject` is the code that identifies the
-    /// check.
+    /// The finding rules that report whether the playbook can run on a node. In these findings, `subject` is the
+    /// identifier of the check that failed or could not run.
     package static let machineRules: Set<Finding.Rule> = [.playbookRequirement, .machineCheck, .machineUnknown]
 }
 
@@ -155,11 +159,14 @@ package struct FindingHeadline: Hashable, Sendable {
     /// True if the headline counts pods, and not workloads or PDBs.
     package var countsPods: Bool { noun.hasSuffix("pod") }
 
-    /// Builds the headline for `count` items, in the words of the given orchestrator.
+    /// Builds the headline for `count` items. `terms` supplies the vocabulary of the cluster's orchestrator, such as
+    /// Kubernetes or Docker Swarm.
     package func text(_ count: Int, in terms: OrchestratorWording = OrchestratorWording()) -> LocalizableMessage {
         terms.translate("\(count, noun) \(count == 1 ? singular : plural ?? singular)")
     }
 
+    /// Returns the headline that summarizes several findings of this rule.
+    ///
     /// - Parameter severity: Some rules have one headline for blocking findings, and another for warnings and notes.
     package static func of(_ rule: Finding.Rule, _ severity: Finding.Severity) -> FindingHeadline {
         (severity == .obstacle ? nil : effects[rule]) ?? all[rule] ?? FindingHeadline("finding", "of \(rule.rawValue)")

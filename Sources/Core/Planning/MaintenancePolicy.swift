@@ -11,15 +11,16 @@ package struct MaintenancePolicy: Hashable, Sendable {
     package var pools: [NodePoolMaxUnavailable]
     /// If true, all nodes of a wave are in the same zone.
     package var oneZoneAtATime: Bool
-    /// How many pods of a workload without a PDB may be down at once. Nil means no limit.
+    /// The disruption limit that Evenkeel applies to workloads without a PDB: how many pods of a workload may be down
+    /// at once. Nil means no limit.
     ///
-    /// Applies to every controller that may have replicas; see `Pod.mayBeReplica`.
+    /// Applies to the pods of every controller that may have replicas; see `Pod.mayBeReplica`.
     package var defaultBudget: CountOrPercent?
     /// A small first wave of workers that is watched before the others follow.
     package var canary: CanaryPolicy?
     package var jobs: JobDrainPolicy
-    /// If true, nodes of later waves get a taint that makes the scheduler prefer other nodes. Evicted pods then tend to
-    /// land on nodes where they can stay.
+    /// If true, evicted pods are steered away from nodes that are drained in later waves, so that fewer pods must move
+    /// twice. Those nodes get a taint that makes the scheduler prefer other nodes.
     package var steering: Bool
     /// If true, pods are moved from full nodes to emptier ones after the last wave.
     package var rebalance: Bool
@@ -76,11 +77,12 @@ package struct NodePoolMaxUnavailable: Hashable, Sendable {
     }
 }
 
-/// The size of the first, small wave of workers, and how long that wave is observed.
+/// The settings for the canary wave: a small first wave of workers that is observed before the other waves start.
 package struct CanaryPolicy: Hashable, Sendable {
-    /// How many workers are maintained and then observed before a larger wave begins.
+    /// The number of canary nodes. These workers are maintained first, and are then observed before a larger wave
+    /// begins.
     package var nodes: Int
-    /// How long the wave is observed after its nodes are back.
+    /// How long the canary wave (the small first wave) is observed after its nodes are back in service.
     package var soak: Duration
 
     package init(nodes: Int, soak: Duration) {
@@ -88,10 +90,12 @@ package struct CanaryPolicy: Hashable, Sendable {
         self.soak = soak
     }
 
-    /// How many canary nodes are still missing: the policy asks for `nodes`, and `watched` are done. Nil if normal
-    /// waves may begin.
+    /// How many more canary nodes are needed. Canary nodes are workers that are maintained and observed before larger
+    /// waves begin. Nil if normal waves may begin.
     ///
-    /// If `maxOut` is not above `nodes`, no later wave can be larger than the canary. One canary wave is then enough.
+    /// The policy asks for `nodes` canary nodes, and `watched` of them are done. `maxOut` is the maximum size of any
+    /// wave. If `maxOut` is at most `nodes`, one canary wave is enough, because later waves are not larger than `nodes`
+    /// anyway.
     static func missing(of nodes: Int, after watched: Int, maxOut: Int) -> Int? {
         if watched == 0 { return max(1, nodes) }
         return watched < nodes && nodes < maxOut ? nodes - watched : nil
@@ -107,8 +111,8 @@ package enum JobDrainPolicy: Hashable, Sendable {
     /// Batch pods are never evicted. The node waits until they finish.
     case never
 
-    /// Whether this eviction risk matters for the pod. A rule that forbids evicting a Job pod does not matter if the
-    /// drain waits for Jobs to finish.
+    /// Whether the plan must consider this risk of evicting the pod. False only if the risk forbids evicting a Job pod,
+    /// and the drain waits for Jobs to finish.
     package func considers(_ risk: EvictionRisk, of pod: Pod) -> Bool {
         guard case .forbidden = risk, pod.owner?.kind == "Job" else { return true }
         return !waitsForJobs

@@ -1,7 +1,7 @@
 package import ClusterModel
 
-/// Lets a plan include a node that the user who makes the plan has already cordoned. The plan records this as a waiver
-/// (an accepted finding) whose `cordonOwner` names that user.
+/// Support for planning a node that the plan's author has already cordoned. Normally an existing cordon blocks the
+/// node. The plan therefore stores a waiver (an accepted finding) whose `cordonOwner` names the author.
 extension Waiver {
     private static let ownCordonReason = " has cordoned it, and makes this plan"
 
@@ -42,9 +42,12 @@ extension MaintenancePolicy {
 }
 
 extension Cluster {
-    /// Like ``markingCordonsAsExternal(except:)``, except for the cordons that the plan's author has set and accepted.
-    /// Those stay plain cordons, which the run does not remove. Marking them as external maintenance would hide a hold
-    /// annotation or another tool's lock on the same node.
+    /// Returns a copy of the cluster in which cordons that `run` has not set are marked as maintenance by others. See
+    /// ``markingCordonsAsExternal(except:)``.
+    ///
+    /// The cordons in `ownCordons`, which the plan's author has set, are not marked. They stay plain cordons, and the
+    /// run does not remove them. Marking them would hide an `evenkeel.io/hold` annotation or another tool's lock on the
+    /// same node.
     func markingCordonsAsExternal(except run: String?, accepting ownCordons: [Waiver]) -> Cluster {
         var cluster = self
         for waiver in ownCordons where waiver.cordonOwner != run {

@@ -1,7 +1,8 @@
 package import ClusterModel
 
 extension Plan {
-    /// The number of node UIDs to store. This is enough to identify a cluster.
+    /// The maximum number of node UIDs that a plan stores. This many are enough to recognize the cluster for which the
+    /// plan was made.
     private static let maxUIDs = 20
 
     /// A copy of the plan with the UIDs of its nodes. A large plan stores an evenly spaced sample.

@@ -42,15 +42,15 @@ package struct Plan: Hashable, Sendable {
         self.estimate = estimate
     }
 
-    /// The planned nodes in wave order. A node appears once, even if an upgrade over several minor versions drains it
-    /// several times.
+    /// The names of the planned nodes, in wave order. Each node is listed once, although an upgrade over several minor
+    /// versions may drain it several times.
     package var nodes: [String] {
         var seen: Set<String> = []
         return waves.flatMap(\.nodes).filter { seen.insert($0).inserted }
     }
 
-    /// In an upgrade that can be rolled back: a control-plane node that the plan leaves out. Such an upgrade must
-    /// include all control-plane nodes. Nil if none is left out, and for other plans.
+    /// A control-plane node that is wrongly missing from the plan. An upgrade that can be rolled back must include all
+    /// control-plane nodes. Nil if no node is missing, or if the plan is not such an upgrade.
     package var missingServer: String? {
         if request.trialPhase == nil { return nil }
         let planned = Set(nodes)
@@ -77,9 +77,11 @@ package struct Wave: Hashable, Sendable {
     /// allow, and their replacements become Ready.
     package var rounds: Int
     package var nodes: [String]
-    /// Every pod that the wave evicts, with a target node. The targets prove that the pods fit.
+    /// Every pod that the wave evicts, each with a node where the pod fits. These nodes show that the cluster has
+    /// enough capacity for the wave.
     package var moves: [PlannedPodMove]
-    /// The evictions of this wave, counted for each PDB and for each default limit of a workload without a PDB.
+    /// The number of this wave's evictions under each PDB. Also has entries for workloads without a PDB, to which
+    /// Evenkeel applies its own disruption limit.
     package var budgets: [DisruptionBudgetUsage]
     /// The version to which this wave upgrades its nodes. Nil if the plan is not an upgrade.
     package var version: Version?
@@ -128,11 +130,12 @@ package struct PlannedPodMove: Hashable, Sendable {
 
 /// The evictions of one wave under one PDB, or under the limit that Evenkeel applies to a workload without a PDB.
 package struct DisruptionBudgetUsage: Hashable, Sendable {
-    /// The PDB's `NAMESPACE/NAME`. If there is no PDB, the display name of the workloads that share Evenkeel's default
-    /// limit.
+    /// The PDB's `NAMESPACE/NAME`. For workloads without a PDB, to which Evenkeel applies its own disruption limit: the
+    /// display name of those workloads.
     package var budget: String
     package var evictions: Int
-    /// The number of evictions that the budget allows at once.
+    /// The number of evictions that are allowed at once, by the PDB or by Evenkeel's own limit for a workload without a
+    /// PDB.
     package var allowed: Int
     /// True for the limit that Evenkeel applies to a workload without a PDB. False for a PDB.
     package var isDefault: Bool
@@ -145,7 +148,8 @@ package struct DisruptionBudgetUsage: Hashable, Sendable {
     }
 }
 
-/// The minimum numbers of waves, eviction rounds and evictions that any plan for the same request needs.
+/// Lower bounds for the numbers of waves, rounds of evictions, and evictions. No plan for the same request can need
+/// fewer.
 package struct MinimumPlanCost: Hashable, Sendable, Codable {
     package var waves: Int
     package var rounds: Int

@@ -18,9 +18,11 @@ package struct PlanRequest: Hashable, Sendable {
     package var nodeNames: [String]?
     /// Nodes to skip, although they are selected.
     package var skippedNodes: [String]
-    /// The patch releases to use for the intermediate minors of an upgrade, at most one for each minor.
+    /// For an upgrade over several minor versions: the patch releases to use on the way, at most one for each
+    /// intermediate minor version.
     package var intermediateVersions: [Version]
-    /// If true, workers skip minors although their distribution does not support this.
+    /// If true, workers may skip minor versions during the upgrade, even if their Kubernetes distribution does not
+    /// support skipping.
     package var skipsMinors = false
     /// If true, a replaced node's Node object is deleted after the drain.
     package var deletesNode: Bool
@@ -75,8 +77,8 @@ package struct PlanRequest: Hashable, Sendable {
         if case .replace(_, let replacement) = purpose { replacement } else { nil }
     }
 
-    /// The cluster as it will be at the first eviction. A replacement node then has the labels and taints of the old
-    /// node.
+    /// Returns the cluster as it will be when the first pod is evicted. If the request replaces a node, the new node
+    /// already has the labels and taints of the old node.
     package func expectedCluster(from cluster: Cluster) -> Cluster {
         guard case .replace(let node, let replacement?) = purpose else { return cluster }
         return cluster.copyingMetadata(from: node, to: replacement)
@@ -92,10 +94,10 @@ package struct PlanRequest: Hashable, Sendable {
     package var installedVersion: Version? { targetVersion ?? trialPhase?.to }
 }
 
-/// One phase of an upgrade that can be rolled back.
+/// One phase of a Kubernetes upgrade that can be rolled back.
 ///
-/// First the control plane runs the new version with `--emulated-version` set to the old one. Then the user confirms
-/// the upgrade, or rolls back on the same data.
+/// First the control plane runs the new version, with `--emulated-version` set to the old version. Then the user either
+/// confirms the upgrade, or returns to the old version without restoring the cluster's data.
 package struct TrialPhase: Hashable, Sendable {
     package enum Kind: String, Hashable, Sendable, CaseIterable {
         case trial

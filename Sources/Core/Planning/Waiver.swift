@@ -8,8 +8,8 @@ package struct Waiver: Hashable, Sendable {
     package var subject: String
     package var reason: String
     package var expires: Instant
-    /// If set, the waiver accepts only a cordon that this user has set. It does not accept a hold annotation or another
-    /// tool's work on the node.
+    /// The user who has cordoned the node. If set, the waiver accepts only a cordon that this user has set. It does not
+    /// accept an `evenkeel.io/hold` annotation, or another tool's work on the node.
     package var cordonOwner: String?
 
     package init(rule: Finding.Rule, subject: String, reason: String, expires: Instant, cordonOwner: String? = nil) {
@@ -43,15 +43,16 @@ extension Waiver {
 }
 
 extension Pod {
-    /// The names by which a waiver can refer to this pod: that of its workload, or its own.
+    /// The name of the pod's workload, and the pod's own name. The user can give either name in a waiver, to accept a
+    /// finding about this pod.
     package var waiverSubjects: [String] {
         (workload.map { ["\($0.namespace)/\($0.name)"] } ?? []) + ["\(id)"]
     }
 }
 
 extension MaintenancePolicy {
-    /// Whether a waiver that is valid at `moment` accepts a blocking finding of `rule` for one of the object names in
-    /// `subjects`.
+    /// Whether the user has accepted a blocking finding of `rule` for one of the object names in `subjects`. Waivers
+    /// that have expired by `moment` are ignored.
     package func waives(_ rule: Finding.Rule, subjects: [String], at moment: Instant) -> Bool {
         waivers.contains {
             $0.rule == rule && $0.cordonOwner == nil && moment < $0.expires && subjects.contains($0.subject)
@@ -64,7 +65,7 @@ extension Finding.Rule {
     /// skew, or for the policy's own limits.
     package var isWaivable: Bool { Self.waivable.contains(self) }
 
-    /// The rules that can be waived, in declaration order.
+    /// The finding rules whose blocking findings the user may accept with a waiver, in declaration order.
     package static let waivable: [Finding.Rule] = [
         .impossibleBudget, .exhaustedBudget, .twoBudgets, .unhealthyPods, .barePod, .noCapacity, .pinnedPod,
         .uncountedBudget,
@@ -92,9 +93,9 @@ package enum WaiverError: Error, Hashable, Sendable, CustomStringConvertible {
 }
 
 extension Waiver {
-    /// Reads `RULE SUBJECT until DATE: reason`.
+    /// Parses a waiver (the user's acceptance of a finding) from the text `RULE SUBJECT until DATE: reason`.
     ///
-    /// A date without a time means the whole of that day, in UTC.
+    /// If the date has no time, the waiver is valid until the end of that day, in UTC.
     package init(text: some StringProtocol) throws(WaiverError) {
         let words = text.split(maxSplits: 4, omittingEmptySubsequences: true) { $0 == " " }
         guard words.count == 5, words[2] == "until", words[3].hasSuffix(":") else { throw .form }

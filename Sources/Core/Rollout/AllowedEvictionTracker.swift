@@ -10,8 +10,9 @@ import Planning
 struct AllowedEvictionTracker {
     enum EvictionDecision: Hashable {
         case mayBeEvicted
-        /// No pod of the PDB is missing, but the PDB still allows no disruption. Only a Kubernetes operator can relax
-        /// the PDB or move the pod. Some operators do so when they see an eviction request, so Evenkeel may send one.
+        /// The PDB allows no disruption, although none of its pods is missing. Only a Kubernetes operator (a controller
+        /// that manages the pod) can relax the PDB or move the pod. Some of these controllers do so when they see an
+        /// eviction request, so Evenkeel may send the request.
         case mayAskOperator
         /// The pod may be deleted in spite of its PDBs, because the user has allowed that with a waiver (an accepted
         /// finding). `isRefused` is true if the API server will never allow an eviction of the pod.
@@ -30,15 +31,15 @@ struct AllowedEvictionTracker {
     private let waivers: [Waiver]
     /// The number of healthy pods of each workload when the wave began.
     private let healthyBefore: [WorkloadID: Int]
-    /// For each cordoned node and each workload: the number of pods that fit on no other node. These pods stay Pending
-    /// until the cordoned node is back.
+    /// For each cordoned node and each workload: the number of pods that can run only on that node. After their
+    /// eviction, these pods stay Pending until the node is uncordoned.
     private let waiting: [String: [WorkloadID: Int]]
-    /// The evicted pods that the watched cluster state does not show as terminating yet, for each PDB or workload.
-    /// `staying` counts all these pods, and `healthy` counts those that still appear healthy.
+    /// For each PDB or workload: the pods that were just evicted, but that the watch does not show as terminating yet.
+    /// `staying` is the number of all these pods. `healthy` is the number of those that still appear healthy.
     private var leaving: [DisruptionLimitKey: (staying: Int, healthy: Int)] = [:]
     private var disruptionsLeft: [DisruptionLimitKey: Int] = [:]
-    /// The PDBs that are being bypassed in the current round of evictions, with the user's permission. One pod of each
-    /// PDB is already being deleted, so no second pod may be deleted.
+    /// The PDBs that the current batch of evictions already bypasses, with the user's permission. One pod of each of
+    /// these PDBs was chosen for deletion, so no second pod of that PDB may be deleted.
     private var exceededBudgets: Set<BudgetID> = []
 
     private enum DisruptionLimitKey: Hashable {
@@ -50,11 +51,13 @@ struct AllowedEvictionTracker {
         .impossibleBudget, .exhaustedBudget, .unhealthyPods, .uncountedBudget,
     ]
 
+    /// Creates a tracker of the evictions that the disruption limits allow in the cluster's current state.
+    ///
     /// - Parameters:
     ///   - waivers: the findings that the user has accepted, without expired ones.
     ///   - healthyBefore: the number of healthy pods of each workload when the wave began.
     ///   - leaving: the pods that are being evicted, by UID. The cluster may still show these pods as healthy.
-    ///   - waiting: by cordoned node and workload, the number of pods that stay Pending until that node is back.
+    ///   - waiting: by cordoned node and workload, the number of pods that stay Pending until that node is uncordoned.
     init(
         _ cluster: LiveCluster,
         defaultBudget: CountOrPercent?,
@@ -172,9 +175,9 @@ struct AllowedEvictionTracker {
         .workload(cluster.snapshot.defaultBudgetOwner(of: workload))
     }
 
-    /// True if one pod may exceed the disruption limit that Evenkeel applies to workloads without a PDB. The user must
-    /// have allowed this with a waiver (an accepted finding). Also, as many pods must be healthy as when the wave
-    /// began, so pods leave one at a time.
+    /// Evenkeel applies its own disruption limit to workloads without a PDB. True if one more pod may be evicted
+    /// although that limit is used up. The user must have allowed this with a waiver (an accepted finding). Also, the
+    /// workload must have as many healthy pods as when the wave began. So its pods leave one at a time.
     private func mayExceed(_ account: DisruptionLimitKey, _ healthy: Int) -> Bool {
         guard case .workload(let id) = account, waiver(of: Self.budgetRules, ["\(id.namespace)/\(id.name)"]) != nil
         else {
@@ -182,19 +185,20 @@ struct AllowedEvictionTracker {
         }
         let members = cluster.snapshot.serviceGroups[id] ?? [id]
         let totalBefore = members.compactMap { healthyBefore[$0] }.reduce(0, +)
-        // Some workloads consist of groups, each with a leader pod and worker pods. For such a workload, `healthy`
-        // counts groups, but `totalBefore` counts pods. So compare `totalBefore` with the number of healthy pods
-        // instead.
+        // Some workloads consist of groups, each with a leader pod and worker pods. For such a workload, `healthy` is a
+        // number of groups, but `totalBefore` is a number of pods. The two cannot be compared, so the code below counts
+        // the healthy pods instead.
         let isGrouped = cluster.snapshot.groupLeaders.contains(id)
         let healthyPods = members.compactMap { cluster.healthyPods[$0] }.reduce(-(leaving[account]?.healthy ?? 0), +)
         return totalBefore > 0 && (isGrouped ? healthyPods : healthy) >= totalBefore
     }
 
-    /// Counts the workload's evicted pods that stay Pending until `node` is back. The caller counts these pods as
-    /// healthy. Otherwise they would block the rest of the drain, and the node would never come back.
+    /// Counts the workload's evicted pods that can run only on `node`, and so stay Pending until `node` is uncordoned.
+    /// The caller counts these pods as healthy. Otherwise they would use up the disruption limit, and the drain of
+    /// `node` would never finish.
     ///
-    /// Returns 0 if only one of several pods of the workload has to wait. That pod is evicted last, so it blocks no
-    /// other eviction.
+    /// Returns 0 if the workload has several pods, and only one of them is tied to the node. The drain evicts that pod
+    /// last, so the pod blocks no other eviction.
     private func podsWaitingForNode(of workload: WorkloadID, on node: String?) -> Int {
         guard let node, let waiting = waiting[node],
             !cluster.snapshot.groupLeaders.contains(cluster.snapshot.defaultBudgetOwner(of: workload))
@@ -206,9 +210,9 @@ struct AllowedEvictionTracker {
         }
     }
 
-    /// Returns how many pods of the workload may be evicted now. Some workloads must keep healthy pods: a majority for
-    /// a quorum, or one pod for a webhook. One eviction is always allowed if as many pods are healthy as when the wave
-    /// began.
+    /// Returns how many pods of the workload may be evicted now, so that enough pods stay healthy. For example, a
+    /// quorum needs a majority of its pods, and a webhook needs one pod. Exception: one eviction is always allowed if
+    /// the workload has as many healthy pods as when the wave began.
     private func maxEvictions(forWorkloadOf pod: Pod) -> Int {
         let kept = cluster.snapshot.podsToKeep(besides: pod)
         guard kept > 0, let id = pod.workload else { return .max }

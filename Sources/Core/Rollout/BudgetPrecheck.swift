@@ -14,8 +14,8 @@ struct BudgetPrecheck {
         case order(PodID)
     }
 
-    /// The disruption limit, such as a PDB, that blocks the drain of a node. Also has the minimum number of the node's
-    /// pods that count against this limit.
+    /// The disruption limit, such as a PDB, that blocks the drain of a node. Also stores how many of the node's pods,
+    /// at least, count against this limit.
     struct BlockingDisruptionLimit: Sendable {
         fileprivate var account: LimitKey
         fileprivate var pods: Int
@@ -30,7 +30,10 @@ struct BudgetPrecheck {
     private var pendingEvictions: [LimitKey: Int] = [:]
     private var disruptionsAllowed: [LimitKey: Int]
 
-    /// - Parameter draining: the nodes that still have pods to evict.
+    /// Prepares the check: counts the evictions that drains in progress still need under each disruption limit, such as
+    /// a PDB.
+    ///
+    /// - Parameter draining: The nodes that still have pods to evict.
     init(_ cluster: LiveCluster, defaultBudget: CountOrPercent?, healthyBefore: [WorkloadID: Int], draining: [String]) {
         (self.cluster, self.defaultBudget, self.healthyBefore) = (cluster, defaultBudget, healthyBefore)
         disruptionsAllowed = cluster.snapshot.budgets.reduce(into: [:]) {
@@ -59,8 +62,8 @@ struct BudgetPrecheck {
         return nil
     }
 
-    /// True if the disruption limit, such as a PDB, still blocks the drain of a node. Reuses the pod count in
-    /// `blocker`, and does not count the node's pods again.
+    /// True if the disruption limit in `blocker`, such as a PDB, still blocks the drain of a node. For speed, reuses
+    /// the pod count that `blocker` has stored, instead of counting the node's pods again.
     mutating func stillBlocks(_ blocker: BlockingDisruptionLimit) -> Bool {
         if case .order(let id) = blocker.account {
             return cluster.pod(id).map(cluster.isBlockedByEarlierOrdinal) ?? false

@@ -1,16 +1,17 @@
-/// The machine-readable reason for a halt, used by commands and reports. The journal stores the raw values.
+/// The reason why a run has halted, as a code that commands and reports can evaluate. The journal stores the raw values
+/// of the cases.
 package enum HaltReasonCode: String, Hashable, Sendable, Codable {
     /// Nothing failed: the run was asked to stop after a certain wave, and has finished that wave.
     case lastWave
-    /// Nothing failed: a run without a user present is paused until the next maintenance window, and its process has
-    /// exited.
+    /// Nothing failed: an automatically started run waits for the next maintenance window. Its process has exited in
+    /// the meantime.
     case awaitsWindow
-    /// The validation against the live cluster did not find the next wave safe before the timeout. No node of that wave
-    /// was changed.
+    /// Before a wave starts, Evenkeel checks on the live cluster that its nodes can be drained safely. This check did
+    /// not pass before its timeout. No node of that wave was changed.
     case notProven
     /// The cluster's API stopped answering.
     case clusterUnreachable
-    /// Nothing failed: a request to stop is the only cause.
+    /// Nothing failed: the run has halted only because it was asked to stop.
     case interrupted
     case other
 

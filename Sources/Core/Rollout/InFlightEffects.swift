@@ -1,5 +1,5 @@
-/// The actions (`RunEffect`s) that the state machine has requested, and that have no outcome yet. They are indexed by
-/// node, because a large wave looks them up very often.
+/// The actions (`RunEffect`s), such as evictions, that a run has requested and that have not finished yet. They are
+/// indexed by node, because a run with large waves often looks up the actions of one node.
 struct InFlightEffects: Sendable {
     private var onNodes: [String: Set<RunEffect>] = [:]
     private var others: Set<RunEffect> = []

@@ -1,20 +1,22 @@
 import ClusterModel
 
 /// Estimates the desired replicas of workloads whose controller objects Evenkeel does not read, such as a CloneSet. The
-/// estimate is the number of pods that the workload has had.
+/// estimate is the number of pods that Evenkeel has seen for the workload.
 ///
 /// If this run evicts a pod, the estimate stays the same, however long the replacement takes. If a pod disappears for
-/// another reason and is not replaced within one minute, the estimate is lowered. So a scale-down by an autoscaler
-/// cannot block the run.
+/// another reason and is not replaced within one minute, the estimate is lowered. So after an autoscaler scales the
+/// workload down, the run does not wait for the removed pods.
 ///
 /// A controller of an unknown kind may never replace pods. For such a controller, the one-minute limit also applies to
 /// evicted pods.
 struct LastKnownReplicas: Sendable {
     private(set) var wanted: [WorkloadID: Int] = [:]
-    /// For each workload: the times when its pods disappeared without an eviction by this run. The times are kept as
-    /// long as the workload has fewer pods than estimated.
+    /// For each workload: the times at which pods disappeared that this run had not evicted. If such a pod is not
+    /// replaced within a minute, the workload's estimated replica count is lowered.
     private var losses: [WorkloadID: [Instant]] = [:]
-    /// The pods of the workloads with estimated replicas, as last seen before the watch of the cluster was interrupted.
+    /// The pods as they were just before the watch on the cluster broke. Contains only the pods of workloads whose
+    /// replica count Evenkeel estimates. A comparison with the next snapshot shows which pods have disappeared in the
+    /// meantime.
     var lastSeen: [Pod] = []
 
     private static let replacementTimeout: Duration = .seconds(60)
@@ -31,8 +33,9 @@ struct LastKnownReplicas: Sendable {
         }
     }
 
-    /// Sets the estimate of the workload's desired replicas to an earlier pod count, `pods`. Only `present` pods exist
-    /// now. If the missing pods are not replaced by `end`, the estimate is lowered again.
+    /// After a resume, sets the workload's estimated replica count to `pods`, the number of pods that it had earlier.
+    /// `present` is the number of pods that exist now. If the missing pods are not replaced by the time `end`, the
+    /// estimate is lowered again.
     mutating func restoreCount(_ pods: Int, of workload: WorkloadID, present: Int, until end: Instant) {
         if pods <= present { return }
         wanted[workload] = pods
@@ -41,14 +44,14 @@ struct LastKnownReplicas: Sendable {
 
     /// Records that a pod of the workload has disappeared at `instant`.
     ///
-    /// - Parameter missing: the number of pods that the workload lacks now. At most this many losses are recorded,
-    ///   because all other lost pods have been replaced.
+    /// - Parameter missing: the number of pods that the workload lacks now. Nothing is recorded if this many lost pods
+    ///   are already on record.
     mutating func recordLoss(podOf workload: WorkloadID, of missing: Int, at instant: Instant) {
         if losses[workload, default: []].count < missing { losses[workload, default: []].append(instant) }
     }
 
-    /// Gives lost pods more time to be replaced. `gap` is the time for which the watch of the cluster was interrupted.
-    /// While the API was down, no controller could replace a pod.
+    /// Extends by `gap` the time in which pods that have disappeared must be replaced. `gap` is how long the watch on
+    /// the cluster was down. The API server may have been down too, and then no controller could replace a pod.
     mutating func extend(by gap: Duration) {
         if gap > .zero { losses = losses.mapValues { $0.map { $0 + gap } } }
     }
@@ -73,11 +76,11 @@ struct LastKnownReplicas: Sendable {
     }
 }
 
-/// Writes estimated replica counts into the run's in-memory copy of the cluster, as if they had been read from the API.
-/// So all checks use the estimates: the disruption limits, the validation of a wave, and the decision that a wave is
-/// finished.
+/// For some workloads, such as a CloneSet, Evenkeel does not read the desired replicas and estimates them instead. This
+/// extension writes the estimates into the run's in-memory copy of the cluster, as if they came from the API. So all
+/// checks of the run use the estimates, for example the disruption limits.
 extension RunStateMachine {
-    /// Applies a change of the cluster.
+    /// Applies a change from the watch to the run's in-memory copy of the cluster.
     ///
     /// - Returns: false if the change contains nothing new.
     mutating func applyChange(_ change: ClusterChange) -> Bool {
@@ -124,9 +127,10 @@ extension RunStateMachine {
         for id in replicas.wanted.keys { publishReplicas(id) }
     }
 
-    /// After a resume, restores the workload's pod count that the run's previous process saw. The current count may be
-    /// too low, because that process may have just evicted pods. The run waits for the missing pods only until the
-    /// recovery timeout, because an autoscaler may have removed them.
+    /// After a resume, estimates the workload's desired replicas from its healthy pods at the start of the wave. The
+    /// current pod count may be too low, because the run may have evicted pods just before it stopped. But an
+    /// autoscaler may also have removed the missing pods. So the run waits for them only until the timeout for the
+    /// recovery of workloads.
     private mutating func restorePodCount(of workload: WorkloadID, present: Int) {
         guard let lastNodeEventAt, now.since(lastNodeEventAt) < spec.timeouts.recover else { return }
         let end = lastNodeEventAt + spec.timeouts.recover
@@ -175,9 +179,9 @@ extension RunStateMachine {
             || inFlight.effects(on: node).contains { $0.removes(pod) }
     }
 
-    /// Adds the workload with its estimated replicas to the run's in-memory copy of the cluster, if the workload lacks
-    /// pods. Otherwise removes that entry again. The entry has only a replica count, because nothing else is known
-    /// about the workload.
+    /// Writes the workload's estimated replica count into the run's in-memory copy of the cluster, as a `Workload`
+    /// entry. The entry exists only while the workload has fewer pods than estimated; otherwise this method removes it.
+    /// The entry has no other data, because Evenkeel does not read the workload's controller object.
     private mutating func publishReplicas(_ id: WorkloadID) {
         let wanted = replicas.wanted[id, default: 0]
         if wanted > cluster?.presentPods[id] ?? 0 {

@@ -21,9 +21,11 @@ enum NodeAction {
     case runStep
     /// Wait until the node is Ready and has the target version.
     case verify
-    /// Uncordon the node once the user's conditions (gates) for this node are met.
+    /// The node's maintenance is done. Uncordon the node as soon as the user-defined checks (`gates` in the settings)
+    /// have passed for it.
     case finish
-    /// Uncordon the node at once, because no playbook step has started there.
+    /// Uncordon the node without maintaining it, because the run is pausing or stopping. This is safe, because no
+    /// playbook step has started on the node.
     case release
     /// Uncordon the failed node if no playbook step has started on it. Also uncordon it if the user's settings say that
     /// the steps of a failed node are undone.

@@ -9,8 +9,8 @@ package struct NodeProgress: Hashable, Sendable {
     var mayBeCordoned = false
     /// How often the run found the node uncordoned during its maintenance.
     package internal(set) var externalUncordons = 0
-    /// True if an earlier process of the run began to drain the node. Before the drain continues, it must be validated
-    /// against the live cluster again.
+    /// True if the run was interrupted while it drained the node. The cluster may have changed since. So before the
+    /// drain continues, Evenkeel must check again on the live cluster that the drain is safe.
     var needsProof = false
     /// True if the node's labels, taints and annotations were copied to its replacement node.
     package var isMetadataCopied = false
@@ -20,13 +20,14 @@ package struct NodeProgress: Hashable, Sendable {
     package var stepsDone = 0
     /// Set if the current playbook step has started a reboot: the node's boot ID from before that reboot.
     package var rebootedFrom: String?
-    /// The time when the current step ordered a reboot.
+    /// The time when the current playbook step sent the reboot command to the node.
     var rebootOrderedAt: Instant?
     /// The machine ID (`/etc/machine-id`) that the node had when its last playbook step ended. Nil if unknown.
     package internal(set) var machineID: String?
     /// The last reboot of the node that a playbook step caused. Nil if there was none.
     var boot: RebootRecord?
-    /// Data about the end of the last playbook step or undo script on the node. Nil if none has run.
+    /// The time when the last playbook step or undo script ended on the node, and the kubelet's last heartbeat at that
+    /// time. Nil if none has run.
     var lastStep: StepEndTime?
     package internal(set) var podStartCheck = PodStartCheck.notNeeded
     /// The node has failed the checks after its maintenance, and has not passed them since.
@@ -64,11 +65,11 @@ package struct NodeProgress: Hashable, Sendable {
         /// The boot ID that the machine reports.
         var id: String
         var at: Instant
-        /// The kubelet's last heartbeat time in the Node object, read when the machine was back from its reboot. Nil if
-        /// the node was not observed then.
+        /// The kubelet's last heartbeat time in the Node object, as Evenkeel saw it right after the reboot. Nil if
+        /// Evenkeel could not see the Node object at that moment.
         var heartbeat: Instant?
-        /// The time when Evenkeel ordered the reboot. Nil if a playbook script rebooted the node itself, or if a later
-        /// step has changed the node.
+        /// The time when Evenkeel sent the reboot command. Nil if a playbook script rebooted the node itself, or if a
+        /// later step has changed the node.
         var orderedAt: Instant?
     }
 
@@ -79,13 +80,13 @@ package struct NodeProgress: Hashable, Sendable {
         var heartbeat: Instant?
     }
 
-    /// Whether a pod has started on the node since its last step.
+    /// The state of the check that the node can still start pods after its last playbook step.
     package enum PodStartCheck: Hashable, Sendable {
         /// No check that the node can start pods is needed, because no playbook step has run on the node.
         case notNeeded
         case probeIsDue
-        /// No test pod (probe pod) checks the node. Instead, the run watches whether the first regular pod on the node
-        /// starts.
+        /// Evenkeel could not start its own test pod on the node. Instead, the run waits for the first regular pod on
+        /// the node to start, which shows that the node works.
         case awaitsFirstPod
         case proven
     }
@@ -104,12 +105,12 @@ package struct NodeProgress: Hashable, Sendable {
     /// True if the current step failed, and its undo script has already run.
     var isStepUndone = false
 
-    /// True if the node can be uncordoned at any time, because no playbook step has touched it. The only cost is that
-    /// the node would have to be drained again.
+    /// True if no playbook step has touched the node yet, so the run can safely uncordon it at any time. The only cost
+    /// is that the node must be drained again later.
     package var isSafeToUncordon: Bool { isUntouched && [.admitted, .draining, .inMaintenance].contains(phase) }
 
-    /// True if the run skipped the node because Evenkeel could not work on the node's machine. `resume` tries the node
-    /// again.
+    /// True if the run skipped the node because Evenkeel could not connect to it, or could not work on it. `evenkeel
+    /// resume` tries the node again.
     var isUnreachable: Bool { phase == .skipped && skipCode == .unreachable }
 
     /// True if the node failed after its drain, so that a step may have changed it.
@@ -120,7 +121,7 @@ package struct NodeProgress: Hashable, Sendable {
     /// True if the run has cordoned the node, or may have done so without seeing the result.
     package var needsUncordon: Bool { isCordoned || mayBeCordoned }
 
-    /// True if the node is drained, and no step has ended on it yet.
+    /// True if the node is drained, and has not finished its first playbook step yet.
     package var awaitsFirstStep: Bool {
         phase == .inMaintenance && stepsDone == 0 && changedSteps.isEmpty && rebootedFrom == nil
     }
@@ -138,8 +139,8 @@ package struct NodeProgress: Hashable, Sendable {
             leaving[uid] = pod
             leavingSince[uid] = instant
             (retryAt[uid], refusals[uid]) = (nil, nil)
-            // The run evicts pods from a powered-off node only after its kubelet has reported again. So an accepted
-            // eviction means that the machine is no longer powered off.
+            // The API server has accepted an eviction from this node. The run requests evictions from a node that was
+            // powered off only after its kubelet has reported again. So the node cannot be powered off any more.
             isPoweredOff = false
         case .evictionRefused(_, _, let uid, let reason, let retryAt):
             self.retryAt[uid] = retryAt

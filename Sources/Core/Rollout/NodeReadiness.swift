@@ -11,7 +11,7 @@ package struct NodeReadiness: Hashable, Sendable, Codable {
     package var staticPods: [PodID]
     /// The extended resources of the node, such as `nvidia.com/gpu`.
     package var devices: [String: Int64]
-    /// The volume drivers that were registered on the node.
+    /// The CSI volume drivers that were registered on the node.
     package var drivers: [String]
 
     package init(
@@ -29,8 +29,9 @@ package struct NodeReadiness: Hashable, Sendable, Codable {
     /// Records what is ready on the node now.
     init(of node: Node, in cluster: LiveCluster) {
         let pods = cluster.pods(on: node.name).filter(\.isHealthy)
-        // Skip the global services of Docker Swarm, which are like DaemonSets. Their tasks start only after the host is
-        // uncordoned, so the run cannot wait for them before the uncordon.
+        // Skip the global services of Docker Swarm, which are like DaemonSets. The run waits for the pods in this list
+        // before it uncordons the node. But Swarm starts the tasks of a global service only after the uncordon, so the
+        // run would wait forever.
         let agents = pods.filter { $0.isDaemon && $0.owner?.kind != WorkloadID.globalServiceKind }
         self.agents = Set(agents.compactMap(\.workload)).sorted()
         staticPods = pods.filter(\.isMirror).map(\.id)
@@ -59,8 +60,8 @@ package struct NodeReadiness: Hashable, Sendable, Codable {
 }
 
 extension Taint {
-    /// True for a startup taint, such as `node.cilium.io/agent-not-ready`. An agent removes such a taint once the node
-    /// can run pods.
+    /// True for a taint that marks a node as still starting, such as `node.cilium.io/agent-not-ready`. A component on
+    /// the node, such as the network plugin, removes the taint once the node can run pods.
     fileprivate var isNotReadyTaint: Bool {
         guard effect != .preferNoSchedule else { return false }
         let keywords = [

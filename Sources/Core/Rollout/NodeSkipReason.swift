@@ -24,10 +24,11 @@ package struct NodeSkipReason: Hashable, Sendable {
         )
     }
 
-    /// A user or another tool has uncordoned the node during its maintenance. `done` is the number of completed steps.
+    /// Returns the reason for skipping a node that a user or another tool has uncordoned during its maintenance. `done`
+    /// is the number of completed playbook steps.
     ///
-    /// - Parameter owner: the owner of the new cordon, if the node was cordoned again. Empty if that cordon names no
-    ///   owner. Nil if the node is schedulable.
+    /// - Parameter owner: who has cordoned the node again since, according to the node's annotation. Empty if the new
+    ///   cordon has no such annotation. Nil if the node is still uncordoned.
     static func takenOver(by owner: String?, _ done: Int, of steps: Int) -> NodeSkipReason {
         let who = owner.map { $0.isEmpty ? "somebody else" : $0 }
         let what = who.map { "was given back during its maintenance, and is cordoned by \($0) now" }
@@ -66,13 +67,14 @@ package enum SkipReasonCode: String, Hashable, Sendable, Codable {
     case notNeeded
     /// The node has the target version.
     case atVersion
-    /// Evenkeel could not reach or use the node's machine.
+    /// Evenkeel could not connect to the node, or could not work on it.
     case unreachable
     /// The node was skipped for any other reason, and still needs its maintenance.
     case other
 
-    /// Derives the code from the reason text, for journals of releases that stored no code. The known sentences are
-    /// matched only at the start of the text, because its end may quote any message from a webhook.
+    /// Derives the skip code from the text of the reason, because older Evenkeel releases stored only this text. Only
+    /// the start of the text is compared with the known sentences. The end may quote a webhook's message, which can
+    /// contain any words.
     package init(legacyReason text: String) {
         let words = text.split(separator: " ")
         if text == NodeSkipReason.gone.text {

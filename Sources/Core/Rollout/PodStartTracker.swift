@@ -21,8 +21,8 @@ struct PodStartTracker: Sendable {
     /// For each node: the first pod that was scheduled to it after its maintenance, while that pod has not started. A
     /// resumed run does not restore these entries from the journal.
     var firstPods: [String: PendingFirstPod] = [:]
-    /// By cordoned node: its evictable pods whose workloads have pods that are expected to wait for their node.
-    /// The journal does not restore this.
+    /// For each cordoned node: the pods from before its drain whose replacements may stay Pending until this node is
+    /// uncordoned. A resumed run does not restore these entries from the journal.
     var waitingPods: [String: [Pod]] = [:]
     /// The nodes that have not yet shown that they can start pods after their maintenance. No test pod (probe pod) was
     /// run on them, and no other pod has started on them.
@@ -32,7 +32,9 @@ struct PodStartTracker: Sendable {
     /// The time when the run last evicted a pod, or saw an evicted pod end.
     private(set) var lastEviction = Instant(milliseconds: 0)
 
-    /// - Parameter nodes: the state of the nodes after the event.
+    /// Updates, after an event of the run, which nodes still have to show that they can start pods.
+    ///
+    /// - Parameter nodes: the progress of the nodes after the event.
     mutating func apply(_ event: RunEvent, to nodes: [String: NodeProgress], at instant: Instant) {
         switch event {
         case .evictionAdmitted, .deletionAdmitted, .podGone: lastEviction = instant
@@ -45,8 +47,8 @@ struct PodStartTracker: Sendable {
         default: break
         }
         if event.isEvictionEvent { return }
-        // Other events can reset a node's progress, for example before its upgrade to the next minor version. So keep
-        // only the nodes that still wait for their first pod to start.
+        // An event can reset a node's progress, for example before its upgrade to the next minor version. So keep in
+        // the set only the nodes on which the run still waits for a first pod to start.
         unprovenNodes = unprovenNodes.filter { nodes[$0]?.podStartCheck == .awaitsFirstPod }
         failedNodes = failedNodes.filter { nodes[$0]?.hasFailedVerification == true }
         firstPods = firstPods.filter { unprovenNodes.contains($0.key) }

@@ -1,6 +1,7 @@
 package import ClusterModel
 
-/// An action that the state machine asks the executor to perform. Every effect is idempotent.
+/// An action that the run's state machine requests, such as a cordon or an eviction. The code that executes the run
+/// performs the action. Every such action is idempotent.
 package enum RunEffect: Hashable, Sendable, Codable {
     /// Check on the live cluster that the wave is safe to start.
     case validateWave(wave: Int)
@@ -13,7 +14,8 @@ package enum RunEffect: Hashable, Sendable, Codable {
     case prepare(node: String)
     case cordon(node: String)
     case evict(node: String, pod: PodID, uid: String)
-    /// Delete the pod and ignore its PDBs. `waiver` describes the user's exception that allows the deletion.
+    /// Delete the pod and ignore its PDBs. The user has allowed this by accepting a finding of the plan, and `waiver`
+    /// describes that decision.
     case delete(node: String, pod: PodID, uid: String, waiver: String)
     /// Run the playbook step on the node. If an earlier attempt of this step had started a reboot, `rebootedFrom` is
     /// the boot ID from before that reboot.
@@ -24,7 +26,7 @@ package enum RunEffect: Hashable, Sendable, Codable {
     /// delete it.
     case runProbePod(node: String)
     case uncordon(node: String)
-    /// Copy the labels, taints and annotations that users set on the node to its replacement node.
+    /// Copy the user-set labels, taints and annotations from `node` to `heir`, the node that replaces it.
     case copyNodeMetadata(node: String, replacementNode: String)
     /// Remove the pods from a node whose machine is powered off.
     case evacuate(node: String)
@@ -34,7 +36,8 @@ package enum RunEffect: Hashable, Sendable, Codable {
     /// the taint to the nodes in `mark`, and remove it from those in `unmark`. Afterwards exactly `nodes` have the
     /// taint.
     case steer(nodes: [String], taint: [String], untaint: [String])
-    /// Choose the next pod to move to an emptier node, and measure how full the nodes are.
+    /// After the last wave, measure how full the nodes are. If `mayMove` is true, also choose the next pod to move to
+    /// an emptier node.
     case rebalance(mayMove: Bool)
     /// Write the event to the journal, and pass it back to the state machine.
     case record(RunEvent)
@@ -96,8 +99,9 @@ extension RunEffect {
         case (.delete(_, _, let uid, _), .deletionAdmitted(_, _, let other, _)): uid == other
         case (.delete(_, _, let uid, _), .evictionRefused(_, _, let other, _, _)): uid == other
         case (.delete(_, _, let uid, _), .podGone(_, _, let other)): uid == other
-        // A new cordon also ends the request to run a step. The node was found uncordoned, so the run drains it again
-        // before the step runs.
+        // A `cordoned` event also ends a pending request to run a playbook step on that node. The event means that the
+        // run found the node uncordoned, and has cordoned it again. The node must be drained again before the step may
+        // run.
         case (.runStep(let node, _, _), .cordoned(let other)): node == other
         case (.runStep(let node, let step, _), .stepFinished(let other, let number, _)): node == other && step == number
         case (.uncordon(let node), .uncordoned(let other)),

@@ -6,12 +6,12 @@ package enum RunEvent: Hashable, Sendable, Codable {
     /// The wave was validated against the live cluster, and may start. `healthy` has the number of healthy pods of each
     /// workload at that moment.
     case waveAdmitted(wave: Int, healthy: [WorkloadHealth])
-    /// The remaining waves were planned again under the same policy, for example because pods were not scheduled as
-    /// planned.
+    /// The remaining waves were planned again with the same limits and rules, for example because pods were not
+    /// scheduled as planned.
     case replanned(reason: String, waves: [PlannedWave])
-    /// A node of a later wave starts before its wave. The live cluster shows that it can be drained safely while the
-    /// current nodes are in maintenance. `healthy` has the number of healthy pods of the node's workloads at that
-    /// moment.
+    /// A node of a later wave joins the current wave, and starts its maintenance now. A check on the live cluster has
+    /// shown that draining this additional node is safe. `healthy` has the number of healthy pods of each of the node's
+    /// workloads at that moment.
     case startedEarly(node: String, healthy: [WorkloadHealth])
     /// The playbook's preparation steps are done on the node.
     case prepared(node: String, steps: [PlaybookStepResult])
@@ -29,7 +29,8 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case evictionRefused(node: String, pod: PodID, uid: String, reason: String, retryAt: Instant)
     /// The pod no longer exists.
     case podGone(node: String, pod: PodID, uid: String)
-    /// No evictable pod is left on the node. If the node is removed permanently, its pods already run elsewhere.
+    /// No evictable pod is left on the node. For a node that is removed permanently, the replacement pods also run on
+    /// other nodes by now.
     case drained(node: String)
     /// A step is about to reboot the node. `bootID` is the boot ID from before the reboot.
     case rebooting(node: String, step: Int, bootID: String)
@@ -51,12 +52,13 @@ package enum RunEvent: Hashable, Sendable, Codable {
     /// The run found the node already uncordoned, and does not know since when. Either a user uncordoned the node, or
     /// an earlier Evenkeel process did so and crashed before recording it.
     case foundUncordoned(node: String)
-    /// The workloads that had pods on the node are as healthy as before. The wave continues with its other nodes.
+    /// The workloads that had pods on the node are as healthy as before the node's drain. Other nodes of the wave may
+    /// still be in maintenance.
     case recovered(node: String)
     /// The node is permanently out of service, and stays cordoned.
     case retired(node: String)
-    /// The user-set labels, taints and annotations of the node were copied to its replacement node. `gained` lists the
-    /// added entries.
+    /// The user-set labels, taints and annotations of `node` were copied to `heir`, the node that replaces it. `gained`
+    /// lists the entries that were added to `heir`.
     case metadataCopied(node: String, replacementNode: String, added: [String])
     /// The node is permanently out of service, and its Node object is deleted.
     case deleted(node: String)
@@ -69,11 +71,11 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case evacuated(node: String)
     /// All nodes of the wave are back, and the workloads are as healthy as before the wave.
     case waveFinished(wave: Int)
-    /// These nodes may carry the `PreferNoSchedule` taint from now on. The taint steers pods away from nodes that still
-    /// await maintenance.
+    /// The run is about to update Evenkeel's `PreferNoSchedule` taint, so from now on each of `nodes` may have it. The
+    /// taint makes the scheduler avoid nodes that still await maintenance.
     case steering(nodes: [String])
-    /// Exactly these nodes carry the `PreferNoSchedule` taint that steers pods away from nodes that await maintenance.
-    /// `trouble` describes a failure to set the taint.
+    /// The run has updated Evenkeel's `PreferNoSchedule` taint, and now exactly `nodes` have it. The taint makes the
+    /// scheduler avoid nodes that still await maintenance. If setting the taint failed, `trouble` describes the error.
     case steered(nodes: [String], failure: String?)
     case nodeFailed(node: String, phase: NodePhase, reason: String)
     /// A node of the cluster turned NotReady. It does not have to be a node of the plan.
@@ -83,19 +85,22 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case skipRequested(node: String, by: String)
     /// The run was asked to stop.
     case interrupted
-    /// Records who asked the run to stop; an `interrupted` event follows. `who` is `USER@HOST`, or names the signed
-    /// order (a signed instruction to Evenkeel's agent). It is nil if unknown.
+    /// Records who asked the run to stop; an `interrupted` event follows. `who` is `USER@HOST`, or nil if unknown. If
+    /// the request was a signed instruction to `evenkeel agent`, `who` names that instruction.
     case stopRequested(by: StopRequestSource, user: String?)
     /// The run has halted: no action is in progress, and none will start. `code` is nil only in journals of older
     /// releases.
     case halted(reason: String, code: HaltReasonCode? = .other)
     case resumed
     case finished
-    /// A process has started or resumed the run.
+    /// An Evenkeel process has started or resumed the run. The value records the user, the Evenkeel version and the
+    /// inputs.
     case sessionStarted(by: RunSession)
-    /// The run is paused: for now, it starts the maintenance of no further node.
+    /// The run is waiting, for example for a maintenance window. Until the wait ends, no further node starts its
+    /// maintenance.
     case nodeStartsPaused(reason: String)
-    /// A stopping run was asked to halt sooner, without finishing the playbook on the nodes in maintenance.
+    /// The run was already stopping, and was asked to stop sooner. Nodes in maintenance now finish only their current
+    /// step, not the whole playbook.
     case quickStopRequested
     /// A user is aborting the run. The run's nodes are uncordoned where that is safe.
     case aborting(by: String)
@@ -109,17 +114,19 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case aborted
     /// A gate (a user-defined check that the run waits for) has passed at this point of the run.
     case gatePassed(gate: String, point: HealthGateTrigger)
-    /// A gate (a user-defined check that the run waits for) did not pass in time, or approval was denied. The run
-    /// starts no further node.
+    /// A gate (a user-defined check that the run waits for) has failed: it timed out, or a person denied the approval.
+    /// No further node starts its maintenance.
     case gateFailed(gate: String, point: HealthGateTrigger, reason: String)
-    /// The cluster no longer matches the plan, and the policy is to halt in that case.
+    /// The cluster has changed and no longer matches the plan. The run stops, because the user's settings say to halt
+    /// instead of planning again.
     case drifted(reason: String)
     /// The run continues without the node. `code` is nil only in journals of older releases.
     case skipped(node: String, reason: String, code: SkipReasonCode? = .other)
     /// After the last wave, a pod is about to move to an emptier node. Also records how full the nodes are before the
     /// move.
     case relocating(PodRelocation, NodeUtilizationRange)
-    /// The workload of the moved pod is healthy again. `hasLeft` is false if the scheduler chose the same node.
+    /// A pod was evicted to move it to an emptier node, and its workload is healthy again. `hasLeft` is false if the
+    /// scheduler put the replacement pod on the same node.
     case relocated(pod: PodID, hasLeft: Bool)
     /// Rebalancing has ended: no more pods are moved.
     case rebalanced(RebalanceSummary)
@@ -188,7 +195,7 @@ extension RunEvent {
 }
 
 extension RunEvent {
-    /// True if the event only records the Ready condition of a node, and is no action of the run.
+    /// True if the event only reports that a node became Ready or NotReady, and not something that the run did.
     package var isReadinessChange: Bool {
         switch self {
         case .nodeNotReady, .nodeReadyAgain: true
@@ -232,10 +239,11 @@ package struct RunSession: Hashable, Sendable, Codable {
     package var steps: [NodeGroupSteps]
     /// The playbook's inputs, without the secret ones.
     package var inputs: [String: String]
-    /// SHA-256 of each file that the run uploads to nodes, in hexadecimal. Nil if there are no files, or too many.
+    /// SHA-256 of each file that the run uploads to nodes, in hexadecimal. Nil if there are no such files, or too many
+    /// to record.
     package var files: [String: String]?
-    /// The maintenance windows of the run, and the maintenance schedule that started it, if any. Nil in journals of
-    /// older releases.
+    /// The maintenance windows of the run. For an automatically started run, also the entry under `maintenance` in the
+    /// settings that started it. Nil in journals of older releases.
     package var conditions: RunStartSettings?
 
     package init(
@@ -311,8 +319,9 @@ package struct PlannedWave: Hashable, Sendable, Codable {
 package struct WorkloadHealth: Hashable, Sendable, Codable {
     package var workload: WorkloadID
     package var healthy: Int
-    /// How many of the workload's healthy pods will stay Pending after their eviction, until their own node is
-    /// uncordoned. The user has accepted this with a waiver. Nil if there are no such pods.
+    /// How many of the workload's healthy pods can run only on their current node. After their eviction, they stay
+    /// Pending until that node is uncordoned. The user has accepted this downtime in the plan. Nil if there are no such
+    /// pods.
     package var waiting: Int?
 
     package init(workload: WorkloadID, healthy: Int, waiting: Int? = nil) {
@@ -326,7 +335,7 @@ package struct WorkloadHealth: Hashable, Sendable, Codable {
 package struct PlaybookStepResult: Hashable, Sendable, Codable {
     package enum Outcome: String, Hashable, Sendable, Codable {
         case done
-        /// The step's check found nothing to do.
+        /// The step was skipped, because its `check` script reported that the work is already done.
         case alreadyDone
         case failed
     }
@@ -374,7 +383,8 @@ extension PlaybookStepResult {
             let found = lines.suffix(8).filter { matches($0.lowercased()) }.prefix(2)
             return found.isEmpty ? nil : Array(found)
         }
-        // kubeadm marks each failed preflight check with `[ERROR`, and prints only a summary after them.
+        // Prefer a line with `[ERROR`: kubeadm marks each failed preflight check this way. Its last lines are only a
+        // summary, without the cause.
         return last { $0.contains("[error") } ?? last { text in Self.errorPrefixes.contains { text.hasPrefix($0) } }
             ?? last { text in Self.failureKeywords.contains { text.contains($0) } } ?? Array(lines.suffix(1))
     }

@@ -4,8 +4,8 @@ package import Planning
 /// The plan and the settings that the state machine needs for one run.
 package struct RunSpec: Hashable, Sendable {
     package var waves: [Wave]
-    /// The run's ID. The run writes this ID as the owner on each node that it cordons. If nil, every cordon that names
-    /// an owner counts as this run's.
+    /// The run's ID. When the run cordons a node, it writes this ID into an annotation on the node, to mark the cordon
+    /// as its own. If the ID is nil, the run treats every cordon with such an annotation as its own.
     package var run: String?
     /// The names of the playbook's steps for each node.
     package var steps: [String: [String]]
@@ -16,8 +16,8 @@ package struct RunSpec: Hashable, Sendable {
     package var leader: String?
     /// The indices of the steps that can be undone, by node.
     package var undoableSteps: [String: Set<Int>]
-    /// The kubelet version that each node must have afterwards, unless its wave has another one. Nil if the version
-    /// does not matter.
+    /// The kubelet version that each node must have after its maintenance. A wave with its own target version overrides
+    /// this value. Nil if the version does not matter.
     package var targetVersion: Version?
     /// The disruption limit for workloads without a PDB. Nil means no limit.
     package var defaultBudget: CountOrPercent?
@@ -27,9 +27,11 @@ package struct RunSpec: Hashable, Sendable {
     package var jobs: JobDrainPolicy
     /// The waivers: findings that would block a node, but that the user has accepted.
     package var waivers: [Waiver]
-    /// False if the nodes are removed permanently: they are drained, and stay cordoned.
+    /// True if the nodes are uncordoned after their maintenance. False if they are removed permanently: they are
+    /// drained, and stay cordoned.
     package var returnsNodes: Bool
-    /// The node that gets the labels, taints and annotations of a removed node, before the first eviction.
+    /// The node that replaces a node which is removed permanently. Before the first eviction, the old node's labels,
+    /// taints and annotations are copied to the replacement node.
     package var replacementNode: String?
     /// True if the Node objects of removed nodes are deleted at the end.
     package var deletesNodes: Bool
@@ -42,19 +44,22 @@ package struct RunSpec: Hashable, Sendable {
     /// The maximum number of nodes that are unavailable at the same time. If nil, the only limit is that each wave must
     /// be validated as safe on the live cluster.
     package var maxOut: CountOrPercent?
-    /// How many nodes beyond `maxOut` may be drained in advance, and then wait for their playbook. Applies only if
-    /// `pace` is `eager`. Nil means none.
+    /// How many extra nodes may be drained while the maximum number of nodes (`maxOut`) is already in maintenance.
+    /// These extra nodes wait, drained, until their playbook may start. Applies only if nodes may start before their
+    /// wave (`pace` is `eager`). Nil means none.
     package var drainAhead: CountOrPercent?
     /// The maximum number of concurrent evictions, over all nodes. Nil means no limit.
     package var maxConcurrentEvictions: Int?
     /// The number of the wave after which the run halts. Nil to execute the whole plan.
     package var lastWave: Int?
-    /// True if `evenkeel maintain` or Evenkeel's agent has started the run, not a user. Such a run halts instead of
-    /// sleeping until the next maintenance window. So the clock, the settings and the agent's signed orders are read
-    /// again before it continues. Such a run also finishes if the preparation steps failed on some nodes.
+    /// True if `evenkeel maintain` or `evenkeel agent` has started the run automatically.
+    ///
+    /// When such a run must wait for the next maintenance window, it halts instead of sleeping. So the time, the
+    /// settings and the agent's instructions are read again before the run continues. Such a run also counts as
+    /// finished if the preparation steps failed on some nodes.
     package var isUnattended = false
-    /// True if the run only finishes the nodes that are in maintenance, and then halts as if its maintenance window had
-    /// closed.
+    /// True if the run may start no new wave. It only finishes the nodes that are already in maintenance. Then it
+    /// halts, in the same way as at the end of a maintenance window.
     package var startsNoWave = false
     /// The number of failed nodes at which the run stops.
     package var maxFailures: Int
@@ -71,11 +76,12 @@ package struct RunSpec: Hashable, Sendable {
     package var windows: MaintenanceWindowSchedule
     /// Decides what happens to nodes in maintenance when a maintenance window closes.
     package var onWindowClose: MaintenanceWindowEndPolicy
-    /// The expected durations of a node's maintenance and of one round of evictions. They are used to decide whether a
-    /// wave fits into a maintenance window.
+    /// How long a node's maintenance and one batch of parallel evictions are expected to take. The run uses these times
+    /// to decide whether a wave fits into a maintenance window.
     package var expected: ExpectedDurations
     package var timeouts: RunTimeouts
-    /// Nil if the run does not check that nodes start pods after their maintenance, as in a simulation.
+    /// The options for checking that a node can start pods after its maintenance. Nil if the run does not check this,
+    /// as in a simulation.
     package var podCheck: PodStartCheckOptions?
 
     package init(
@@ -137,7 +143,8 @@ package struct RunSpec: Hashable, Sendable {
     }
 }
 
-/// The orchestrator's parameters for the check that a node can start pods.
+/// The options for checking that a node can start pods after its maintenance. The values depend on the orchestrator,
+/// such as Kubernetes or Docker Swarm.
 package struct PodStartCheckOptions: Hashable, Sendable {
     /// How long a node can still be shown as Ready after its node agent (such as the kubelet) or its container runtime
     /// has stopped.
@@ -156,9 +163,10 @@ package enum NextWaveStartPolicy: String, Hashable, Sendable, Codable, CaseItera
 }
 
 extension RunSpec {
-    /// Returns a copy for a run whose internal clock is ahead of the wall clock by `lead`. This happens if the wall
-    /// clock was set back, because the journal's times never go backwards. Maintenance windows, the expiry of waivers
-    /// and the cluster's timestamps still use the wall clock.
+    /// Returns a copy of these settings, adjusted for a run whose internal clock is ahead of the wall clock by `lead`.
+    ///
+    /// The run's clock never goes backwards, so it is ahead after the computer's clock was set back. The adjustment is
+    /// needed because maintenance windows, expiry dates and the cluster's timestamps refer to the wall clock.
     package func ahead(by lead: Duration) -> RunSpec {
         var spec = self
         spec.windows.clockOffset = lead
@@ -199,8 +207,8 @@ package struct RunTimeouts: Hashable, Sendable {
     package var pod: Duration?
     /// The timeout for a node to become Ready after its maintenance.
     package var nodeReady: Duration
-    /// The timeout for the workloads to become healthy after a wave. It also limits how long a wave may wait to pass
-    /// its validation against the live cluster.
+    /// The timeout for the workloads to become healthy after a wave. Before a wave, the same timeout limits how long
+    /// the run waits until the wave is safe to start on the live cluster.
     package var recover: Duration
 
     package init(

@@ -10,8 +10,8 @@ package struct RunStartSettings: Hashable, Sendable, Codable {
     /// The name of the schedule that started the run: an entry under `maintenance` in the settings. Nil for a run that
     /// a user started.
     package var maintenance: String?
-    /// The serial number of the signed order that contains the `maintenance` entry, if the entry came from one. A
-    /// signed order is a signed instruction to Evenkeel's agent, here for recurring maintenance.
+    /// `evenkeel agent` can receive recurring maintenance as an order: a signed instruction with a serial number. If
+    /// such an order started this run, this is its serial number. Otherwise nil.
     package var order: Int?
 
     package init(windows: [String] = [], followsSettings: Bool = false, maintenance: String? = nil, order: Int? = nil) {

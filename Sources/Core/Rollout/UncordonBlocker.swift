@@ -14,8 +14,9 @@ enum UncordonBlocker {
     /// The probe pod, which tests that the node can start pods, has not started. `reason` is nil until the pod's status
     /// was first read.
     case probePod(reason: String?)
-    /// No test pod can check the node, and its Ready condition may date from before the last playbook step. So the run
-    /// waits, and trusts the condition only from `until` on.
+    /// Evenkeel cannot start a test pod on the node, so it must rely on the node's Ready condition. But that condition
+    /// may be older than the last playbook step. So the run waits until the time `until`, by which a broken node would
+    /// be NotReady.
     case staleReady(until: Instant)
 
     /// Describes why the node cannot be uncordoned.
@@ -53,8 +54,9 @@ extension RunStateMachine {
         if let missing = requiredReadiness(of: node).missingComponent(on: liveNode, in: cluster) {
             return .missingComponent(missing)
         }
-        // Skip the version check for a node that failed after its uncordon: the node passed this check before the
-        // uncordon. The failure has moved it to the current wave, which may already target the next minor version.
+        // Check the node's version, unless the node failed after its uncordon. Such a node already passed this check
+        // before the uncordon. After the failure it was moved to the current wave, which may upgrade to a later version
+        // than this node needed.
         if let wantedVersion, !progress.hasFailedInService, !cluster.snapshot.satisfies(wantedVersion, on: liveNode) {
             if liveNode.kubeletVersion?.satisfies(wantedVersion) == true { return .oldServer(wantedVersion) }
             return .oldKubelet(liveNode.kubeletVersion, wanted: wantedVersion)
@@ -67,8 +69,8 @@ extension RunStateMachine {
     /// from before the reboot.
     private func hasReported(_ liveNode: Node, since boot: NodeProgress.RebootRecord) -> Bool {
         if liveNode.bootID == boot.id { return true }
-        // Not every node agent reports the boot ID. If the node has no heartbeat and no boot ID, there is nothing to
-        // wait for.
+        // The run detects a report after the reboot by a new boot ID or a new heartbeat. Not every node agent reports
+        // these values. If the node has neither, treat it as having reported, because there is nothing to wait for.
         if liveNode.heartbeat == nil { return liveNode.bootID.isEmpty }
         return hasHeartbeat(liveNode, after: boot.at, otherThan: boot.heartbeat)
     }
@@ -80,10 +82,12 @@ extension RunStateMachine {
         return heartbeat + spec.windows.clockOffset > moment
     }
 
-    /// Returns the time from which the node's Ready condition can be trusted after the last playbook step. Waiting for
-    /// a new status would be slow: a healthy kubelet writes its status only every five minutes. Instead, the run waits
-    /// for `notReadyDelay`, in which a broken node turns NotReady. A node that is still Ready then has renewed its
-    /// Lease since the step.
+    /// Returns the time from which the node's Ready condition can be trusted after the last playbook step.
+    ///
+    /// A step may have broken the node, while the Node object still says Ready. Waiting for a new status would be slow:
+    /// a healthy kubelet writes its status only every five minutes. Instead, the run waits for `notReadyDelay`, the
+    /// time in which a broken node turns NotReady. A node that is still Ready after that time has renewed its Lease
+    /// since the step.
     ///
     /// - Returns: nil if the Ready condition is known to be newer than the last step.
     func endOfStaleReady(_ liveNode: Node, _ progress: NodeProgress) -> Instant? {
@@ -92,8 +96,8 @@ extension RunStateMachine {
         }
         let isFromReboot = progress.boot.map { $0.orderedAt != nil && $0.id == liveNode.bootID } ?? false
         let isFresh = isFromReboot || hasHeartbeat(liveNode, after: step.at, otherThan: step.heartbeat)
-        // A kubelet that has lost its container runtime reports the runtime version `Unknown` at once, but NotReady
-        // only 30 seconds later. So do not trust its Ready condition yet.
+        // Trust a new node status, unless its container runtime version is `Unknown`. A kubelet that has lost its
+        // runtime reports that version at once, but reports NotReady only 30 seconds later.
         if isFresh, !liveNode.containerRuntime.hasSuffix("://Unknown") { return nil }
         let end = watchGaps.deadline(for: check.notReadyDelay, since: step.at)
         return now < end ? end : nil

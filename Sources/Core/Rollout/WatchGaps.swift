@@ -6,8 +6,8 @@ struct WatchGaps: Sendable {
     private var past: [(start: Instant, end: Instant)] = []
     private var began: Instant?
 
-    /// The number of watch outages to remember. Older outages do not matter, because all timeouts that are still
-    /// running began recently.
+    /// The number of watch outages to remember. The run extends its timeouts by the length of these outages. Older
+    /// outages do not matter, because they ended before any current timeout began.
     private static let maxCount = 100
 
     mutating func begin(at now: Instant) { began = began ?? now }

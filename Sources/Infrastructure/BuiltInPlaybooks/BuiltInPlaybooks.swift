@@ -8,6 +8,8 @@ package enum BuiltInPlaybooks {
         paths.filter { $0.hasSuffix(".yaml") }.map { String($0.dropLast(5)) }.sorted()
     }
 
+    /// Returns the content of a built-in file. Nil if there is no such file.
+    ///
     /// - Parameter path: a path relative to `playbooks/`, or the name of a playbook.
     package static func text(of path: String) -> String? {
         (files[path] ?? files["\(path).yaml"]).map { String(decoding: $0, as: UTF8.self) }

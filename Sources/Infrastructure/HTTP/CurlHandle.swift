@@ -89,7 +89,8 @@ final class CurlHandle {
         }
     }
 
-    /// Lets a SOCKS proxy resolve host names, as kubectl does. This machine may be unable to resolve them.
+    /// Returns the proxy URL in a form that makes a SOCKS proxy resolve host names, as kubectl does. The computer that
+    /// runs Evenkeel may be unable to resolve these names itself.
     private static func withRemoteDNS(_ proxy: String) -> String {
         proxy.hasPrefix("socks5://") ? "socks5h" + proxy.dropFirst("socks5".count) : proxy
     }
@@ -159,7 +160,7 @@ final class CurlHandle {
 
     // MARK: The end
 
-    /// Converts libcurl's result code.
+    /// Converts libcurl's result code for the finished transfer to success or to an `HTTPError`.
     func finish(_ result: CURLcode) -> Result<Void, any Error> {
         if transfer.mode == .serverCertificate { storeCertificate() }
         return result == CURLE_OK ? .success(()) : .failure(httpError(result))
@@ -201,14 +202,16 @@ final class CurlHandle {
         evenkeel_curl_number(curl, CURLINFO_NUM_CONNECTS) > 0 && evenkeel_curl_number(curl, CURLINFO_RESPONSE_CODE) == 0
     }
 
-    /// True if the transfer got no further than the connection to the proxy.
+    /// True if the transfer ended while it was still connecting to or through the proxy, before the request could be
+    /// sent.
     private var isOnlyAtProxy: Bool { evenkeel_curl_length(curl, CURLINFO_PRETRANSFER_TIME_T) == 0 }
 
     /// The error message of libcurl or OpenSSL.
     private var reason: String { String(cString: errorBuffer) }
 
-    /// Classifies the result of OpenSSL's certificate verification (`x509_vfy.h`). If OpenSSL found no error (0) or the
-    /// value is still libcurl's initial 1, the cause is a host name mismatch.
+    /// The reason why the server's certificate was rejected, from OpenSSL's verification result (`x509_vfy.h`). The
+    /// result 0 means that OpenSSL found no error, and 1 is libcurl's initial value. In both cases, the certificate was
+    /// rejected by libcurl's own check of the host name.
     private var verificationError: HTTPError.TLSError {
         switch evenkeel_curl_number(curl, CURLINFO_SSL_VERIFYRESULT) {
         case 0, 1, 62, 64: .hostNameMismatch

@@ -59,8 +59,8 @@ private final class CurlEventLoop {
     private let thread: CurlThread
     private let multi = curl_multi_init()
     private var running: [ObjectIdentifier: CurlHandle] = [:]
-    /// The number of active transfers and the queue of waiting transfers, for each `HTTPOptions` value that limits
-    /// concurrent requests.
+    /// Enforces `HTTPOptions.maxConcurrentRequests`. For each set of options with such a limit, `inside` is the number
+    /// of active transfers. `waiting` holds the transfers that have not started yet.
     private var queues: [HTTPOptions: (inside: Int, waiting: [HTTPTransfer])] = [:]
 
     /// The maximum number of idle connections to keep.
@@ -79,7 +79,8 @@ private final class CurlEventLoop {
             curl_multi_perform(multi, &count)
             finishCompletedTransfers()
             var wakeUp = curl_waitfd(fd: thread.wakeUpDescriptor, events: Int16(CURL_WAIT_POLLIN), revents: 0)
-            // The poll returns before this timeout if one of libcurl's own timers expires.
+            // Wait up to 60 seconds for network activity or a wake-up. The call returns earlier if one of libcurl's own
+            // timers expires.
             curl_multi_poll(multi, &wakeUp, 1, 60_000, nil)
             if wakeUp.revents != 0 { thread.drainWakeUpPipe() }
         }
@@ -128,7 +129,7 @@ private final class CurlEventLoop {
         if let next { admit(next) }
     }
 
-    /// Passes the results of finished transfers to their tasks.
+    /// Passes the result of each finished transfer to the Swift task that waits for it.
     private func finishCompletedTransfers() {
         var remaining: Int32 = 0
         while let message = curl_multi_info_read(multi, &remaining)?.pointee {

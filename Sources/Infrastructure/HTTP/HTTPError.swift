@@ -32,7 +32,7 @@ package enum HTTPError: Error, Hashable {
     package enum TLSError: Hashable, Sendable {
         /// The server's certificate, or one in its chain, has expired.
         case expired
-        /// The certificate is not valid yet, according to this machine's clock.
+        /// The certificate is not valid yet, according to the clock of the computer that runs Evenkeel.
         case notYetValid
         /// No trusted CA has signed the certificate.
         case unknownAuthority

@@ -10,10 +10,13 @@ package struct HTTPLogLabel: Sendable {
     private let purpose: String?
     let isWatch: Bool
 
+    /// Creates the label with which a request appears in the debug log.
+    ///
     /// - Parameters:
-    ///   - path: A path that the program has built and that has no secret. Never pass a part of a configured URL.
-    ///   - purpose: The operation, for an API that has one path for all operations.
-    ///   - isWatch: True if the response is a long stream, whose start is logged too.
+    ///   - path: A URL path that Evenkeel has built and that contains no secret. Never pass a part of a URL from the
+    ///     user's settings.
+    ///   - purpose: The name of the operation, for an API that uses the same path for all operations.
+    ///   - isWatch: True if the response is a long stream. The start of such a stream is logged too, not only its end.
     package init(_ component: String, path: String? = nil, purpose: String? = nil, isWatch: Bool = false) {
         (self.component, self.path, self.purpose, self.isWatch) = (component, path, purpose, isWatch)
     }
@@ -34,7 +37,7 @@ package struct HTTPLogLabel: Sendable {
 
 private let logger = Logger(label: "evenkeel")
 
-/// Logs an error that the program does not report.
+/// Writes an error to the debug log. Use it for errors that Evenkeel ignores and does not show to the user.
 func logDropped(_ error: any Error, file: String = #fileID, line: UInt = #line) {
     logger.debug("dropped", error: error, metadata: ["at": "\(file):\(line)"], source: "error")
 }

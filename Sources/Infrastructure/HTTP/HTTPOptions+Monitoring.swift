@@ -8,7 +8,8 @@ extension HTTPOptions {
         HTTPOptions(trust: .system(and: authorities), proxy: proxy, followsRedirects: true)
     }
 
-    /// Options for probes. Each request opens a new connection, so that it shows what a new client would get.
+    /// The HTTP options for availability probes. Each request opens a new connection, so that the probe sees the
+    /// service as a new client would.
     package static func forProbes(trusting authorities: String?) -> HTTPOptions {
         HTTPOptions(trust: .system(and: authorities), usesFreshConnections: true)
     }

@@ -70,7 +70,7 @@ package struct HTTPOptions: Hashable, Sendable {
     }
 }
 
-/// The CA certificates that this machine trusts.
+/// The CA certificates that the local operating system trusts.
 enum SystemCABundle {
     /// The paths of the CA bundle on Debian, the Fedora family, SUSE and Alpine.
     private static let knownPaths = [

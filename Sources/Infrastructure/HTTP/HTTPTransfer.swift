@@ -13,7 +13,7 @@ final class HTTPTransfer: Sendable {
         case handshakeOnly
     }
 
-    /// The result of offering received bytes to the transfer.
+    /// The result when libcurl passes newly received bytes to the transfer's buffer.
     enum DeliveryResult {
         case accepted
         /// The buffer is full. libcurl must pause, and deliver the bytes again later.
@@ -22,7 +22,7 @@ final class HTTPTransfer: Sendable {
         case tooLarge
     }
 
-    /// The event that the task waits for.
+    /// The point in the response that the reading task waits for, such as the arrival of the headers.
     private enum AwaitedEvent {
         case head, bytes, end
     }
@@ -76,7 +76,7 @@ final class HTTPTransfer: Sendable {
         return value
     }
 
-    /// Takes one line of the response head. An empty line ends the head.
+    /// Processes one line of the response's status line and headers. An empty line ends the headers.
     func take(header line: String) {
         change { state in
             guard !state.hasHead else { return }
@@ -121,7 +121,7 @@ final class HTTPTransfer: Sendable {
 
     var certificate: String? { state.withLock(\.certificate) }
 
-    /// Nil until the head of the response has arrived.
+    /// The HTTP status code. Nil until all headers of the response have arrived.
     var status: Int? { state.withLock { $0.hasHead ? $0.head.status : nil } }
 
     func head() async throws -> HTTPStatusAndHeaders {

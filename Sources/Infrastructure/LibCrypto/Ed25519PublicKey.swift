@@ -4,7 +4,7 @@ import CLibCrypto
 package struct Ed25519PublicKey: Hashable, Sendable {
     private let bytes: [UInt8]
 
-    /// - Returns: nil unless there are 32 bytes.
+    /// Creates a key from its raw bytes. Nil unless there are exactly 32 bytes.
     package init?(_ bytes: [UInt8]) {
         guard bytes.count == 32 else { return nil }
         self.bytes = bytes

@@ -62,7 +62,8 @@ private enum BcryptKeyDerivation {
                 last = hash(secret, words(sha512(last)))
                 for index in sum.indices { sum[index] ^= last[index] }
             }
-            // Interleave the bytes of the blocks.
+            // Spread this block's bytes over the key, as `bcrypt_pbkdf` requires. The key gets the first byte of every
+            // block, then the second byte of every block, and so on.
             for (index, byte) in sum.enumerated() where index * blocks + block < key.count {
                 key[index * blocks + block] = byte
             }
@@ -70,8 +71,8 @@ private enum BcryptKeyDerivation {
         return Array(key.prefix(count))
     }
 
-    /// Computes the bcrypt hash of two digests. Runs Blowfish's key expansion with each digest in turn, then encrypts a
-    /// fixed text.
+    /// Computes the bcrypt hash of the passphrase and the salt, which are both given as SHA-512 digests. Runs
+    /// Blowfish's key expansion with each digest in turn, then encrypts a fixed text.
     private static func hash(_ secret: [UInt32], _ salt: [UInt32]) -> [UInt8] {
         var cipher = Blowfish()
         cipher.expand(with: secret, salt)
@@ -115,7 +116,9 @@ private struct Blowfish {
         return key
     }()
 
-    /// - Parameter salt: XORed into each block before it is encrypted.
+    /// Runs Blowfish's key expansion, which mixes `key` into the cipher's state.
+    ///
+    /// - Parameter salt: XORed into each block before the block is encrypted.
     mutating func expand(with key: [UInt32], _ salt: [UInt32] = [0, 0]) {
         withUnsafeMutablePointer(to: &state) { state in
             let words = UnsafeMutableRawPointer(state).assumingMemoryBound(to: UInt32.self)

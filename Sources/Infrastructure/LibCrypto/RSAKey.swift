@@ -23,12 +23,15 @@ package struct RSAKey: Sendable {
         self.init(key)
     }
 
-    /// - Parameter numbers: the modulus, the public and private exponents, the inverse of q, p and q, all big-endian.
+    /// Creates an RSA key from its six numbers.
+    ///
+    /// - Parameter numbers: in this order, the modulus, the public exponent, the private exponent, the inverse of q,
+    ///   and the primes p and q. All are big-endian.
     package init?(numbers: [[UInt8]]) {
         guard numbers.count == 6, let rsa = RSA_new() else { return nil }
         defer { RSA_free(rsa) }
         let parts = numbers.map { BN_bin2bn($0, CInt($0.count), nil) }
-        // The RSA object takes ownership of the numbers.
+        // libcrypto's RSA object takes ownership of the numbers in `parts`, and frees them later.
         guard RSA_set0_key(rsa, parts[0], parts[1], parts[2]) == 1, RSA_set0_factors(rsa, parts[4], parts[5]) == 1,
             RSA_set0_crt_params(
                 rsa,

@@ -33,7 +33,7 @@ package struct SHA256: ~Copyable {
     }
 }
 
-/// The SHA-1 digest. Used only to name connections as OpenSSH does, not for security.
+/// The SHA-1 digest. Used only to compute the same connection hash as OpenSSH (the `%C` token), not for security.
 package enum SHA1 {
     package static func digest(of bytes: [UInt8]) -> [UInt8] {
         [UInt8](unsafeUninitializedCapacity: Int(EVP_MAX_MD_SIZE)) { digest, count in

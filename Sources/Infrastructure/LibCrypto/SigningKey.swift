@@ -9,7 +9,7 @@ package struct SigningKey: Sendable, Hashable {
         case p521
         case rsa
 
-        /// The length of the secret in bytes. 0 for RSA, whose length varies.
+        /// The length of the private key in bytes, for this algorithm. 0 for RSA, whose length varies.
         package var length: Int {
             switch self {
             case .rsa: 0
@@ -31,6 +31,8 @@ package struct SigningKey: Sendable, Hashable {
         case sha512
     }
 
+    /// Creates a key from the raw bytes of a private key.
+    ///
     /// - Parameter secret: the seed of an Ed25519 key, or the big-endian scalar of an ECDSA key.
     /// - Returns: nil if the bytes are not a key of this algorithm.
     package init?(_ algorithm: Algorithm, secret: [UInt8]) {
@@ -60,7 +62,8 @@ package struct SigningKey: Sendable, Hashable {
         return Array(signature.prefix(length))
     }
 
-    /// RFC 5656, section 6.2.1, defines the digest for each curve. Ed25519 has a built-in digest.
+    /// Returns the hash function to sign with. For ECDSA, RFC 5656, section 6.2.1, defines one for each curve. Ed25519
+    /// needs none, because its hash function is built in.
     private func digest(_ hash: Digest) -> OpaquePointer? {
         switch algorithm {
         case .rsa:
@@ -110,6 +113,8 @@ package struct ECDSASignature {
     package let r: [UInt8]
     package let s: [UInt8]
 
+    /// Parses an ECDSA signature in DER format.
+    ///
     /// - Parameter der: a signature from ``SigningKey``.
     package init?(der: [UInt8]) {
         let parsed = der.withUnsafeBufferPointer { bytes in

@@ -2,16 +2,19 @@ package import NIOCore
 import Synchronization
 
 extension SSHConnection {
-    /// Connects, checks the server's key, and logs in.
+    /// Connects to an SSH server, checks the server's host key, and logs in.
     ///
-    /// A server that drops the connection before its banner is dialled again as `retry` says; nothing else is repeated.
+    /// If the server drops the connection before it sends its banner, the connection is retried according to `retry`.
+    /// No other failure is retried.
     ///
     /// - Parameters:
-    ///   - node: The name of the node in the debug log. Nil if the server is not a node.
-    ///   - jump: the connection through which the server is reached; nil for TCP from here. It may itself go through
-    ///     another one. Closing it ends this connection, not the other way round.
-    ///   - program: carries the connection where libssh2 and the server have no algorithm in common; nil for none.
-    /// - Throws: ``SSHError``, or `CancellationError` when the task is cancelled. Nothing stays open then.
+    ///   - node: the name of the node in the debug log. Nil if the server is not a node.
+    ///   - jump: the connection to a jump host, which may itself use another jump host. Nil for a direct TCP
+    ///     connection. Closing `jump` ends the new connection, but closing the new connection leaves `jump` open.
+    ///   - program: the `ssh` program to use if libssh2 and the server have no algorithm in common. Nil for no
+    ///     fallback.
+    /// - Throws: ``SSHError``, or `CancellationError` when the task is cancelled. No connection stays open after an
+    ///   error.
     package static func connect(
         to endpoint: SSHEndpoint,
         node: String? = nil,

@@ -15,10 +15,10 @@ package final class SSHConnection: Sendable {
     /// The name of the node in the debug log. Nil if the server is not a node.
     let node = Mutex<String?>(nil)
 
-    /// Call this on the event loop of `engine`.
+    /// Wraps an SSH session. Call this on the event loop of `engine`.
     ///
-    /// - Parameter closed: fulfilled when the connection is completely closed. Pass it if more than `engine` must end,
-    ///   such as an `ssh` process. The default is the end of `engine`.
+    /// - Parameter closed: fulfilled when the connection is completely closed. By default, that is when `engine` has
+    ///   ended. Pass a future if something else must end too, such as an `ssh` process.
     init(_ engine: SSHSessionDriver, closed: EventLoopFuture<Void>? = nil) {
         self.endpoint = engine.endpoint
         self.loop = engine.loop
@@ -34,16 +34,18 @@ package final class SSHConnection: Sendable {
 
     var log: SSHLog { SSHLog(endpoint: endpoint, node: node.withLock { $0 }) }
 
-    /// Runs a command and waits for its end.
+    /// Runs a command on the server, and waits until the command ends.
     ///
     /// - Parameters:
-    ///   - command: handed to the user's shell on the server as it is.
-    ///   - purpose: What the debug log shows in place of the command, which can contain secrets.
-    ///   - standardInput: what the command reads; its input then ends.
-    ///   - timeout: counted from this call. When it passes, the channel is closed; what the command does then is up to it.
-    ///   - outputLimit: bytes kept of each output stream, half from its head and half from its tail.
-    ///   - onOutput: called on the event loop with all output as it comes, so it must return soon.
-    /// - Returns: exit and output; a non-zero exit is no error.
+    ///   - command: passed unchanged to the user's shell on the server.
+    ///   - purpose: the text that the debug log shows in place of the command, because the command can contain secrets.
+    ///   - standardInput: the complete input of the command.
+    ///   - timeout: counted from this call. At the timeout the SSH channel is closed, but the command may keep running
+    ///     on the server.
+    ///   - outputLimit: how many bytes of each output stream are kept, half from the beginning and half from the end.
+    ///   - onOutput: called with all output as it arrives. The closure runs on the event loop, so it must return
+    ///     quickly.
+    /// - Returns: the exit status and the output. A non-zero exit status is not an error.
     /// - Throws: ``SSHError``, or `CancellationError` when the task is cancelled.
     package func execute(
         _ command: String,
@@ -101,7 +103,7 @@ package final class SSHConnection: Sendable {
         if isOpen { log.record("disconnect") }
         let engine = engine
         loop.execute { engine.value.disconnect() }
-        // This future never fails.
+        // The future always succeeds, so `try?` loses no error.
         try? await closed.get()
     }
 

@@ -19,7 +19,8 @@ package enum SSHError: Error, Equatable, Sendable {
     case timedOut(SSHEndpoint, SSHConnectionPhase, after: Duration)
     /// The server accepted the connection and dropped it before its banner, as a busy sshd does.
     case noBanner(SSHEndpoint)
-    /// libssh2 and the server have no common algorithm of one kind, and no `ssh` program is available as a fallback.
+    /// libssh2 and the server cannot agree on an algorithm, for example for the key exchange. No `ssh` program is
+    /// available as a fallback.
     case noCommonAlgorithm(SSHEndpoint, SSHAlgorithmMismatch)
     /// The server violated the protocol, or the handshake of the `ssh` program failed.
     case handshakeFailed(SSHEndpoint, reason: String)

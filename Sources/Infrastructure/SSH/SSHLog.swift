@@ -6,7 +6,7 @@ private let logger = Logger(label: "evenkeel")
 /// Names the server in the debug log.
 struct SSHLog: Sendable {
     let endpoint: SSHEndpoint
-    /// Nil if the server is not a node, for example a jump host.
+    /// The name of the node. Nil if the server is not a node, for example a jump host.
     let node: String?
 
     /// Runs `operation`, and logs its duration with its error or with the fields that `outcome` returns.
@@ -54,7 +54,7 @@ struct SSHLog: Sendable {
 }
 
 extension SSHExitStatus {
-    /// The exit status, or the signal as in `SIGKILL`.
+    /// For the debug log: the exit status, or the name of the signal that ended the command, such as `SIGKILL`.
     var logText: String {
         switch self {
         case .status(let status): "\(status)"

@@ -1,4 +1,5 @@
-// This module depends on no other module that logs, so it has its own copy of these functions.
+// The SSH module has its own copy of `tryOrLog` and the related functions, because it depends on no other module that
+// provides logging.
 import Logging
 
 private let logger = Logger(label: "evenkeel")
@@ -22,7 +23,8 @@ func tryOrLog<Value>(_ operation: () async throws -> Value?, file: String = #fil
     }
 }
 
-/// Logs an error that the program does not report. A cancellation is not logged, because it is not a failure.
+/// Writes an error that Evenkeel does not show to the user to the debug log. A cancellation is not logged, because it
+/// is not a failure.
 func logDropped(_ error: any Error, file: String = #fileID, line: UInt = #line) {
     if error is CancellationError { return }
     logger.debug("dropped", error: error, metadata: ["at": "\(file):\(line)"], source: "error")

@@ -2,8 +2,10 @@ import Foundation
 
 /// Describes why a JSON document that users may edit cannot be decoded. The message names the line or the key.
 package enum JSONErrorMessage {
+    /// Describes in one line why the JSON text `document` could not be decoded.
+    ///
     /// - Parameter error: the error that `JSONDecoder` has thrown.
-    /// - Returns: the cause in one line, without the document's name; nil for other errors.
+    /// - Returns: the cause, without the document's name. Nil if `error` is not a decoding error.
     package static func text(of error: any Error, in document: String) -> String? {
         switch error {
         case DecodingError.keyNotFound(let key, let context):

@@ -2,8 +2,8 @@ import Foundation
 
 /// A folder on the computer that runs Evenkeel. A playbook sends the folder's files to the nodes.
 package enum LocalFolder {
-    /// The maximum number of entries. A larger folder is probably the wrong one. The limit also stops symbolic link
-    /// loops.
+    /// The maximum number of entries in the folder. If a folder has more, the user has probably named the wrong folder.
+    /// The limit also stops symbolic link loops.
     private static let maxEntries = 10_000
 
     package static func exists(at path: String) -> Bool {

@@ -20,6 +20,8 @@ package enum TextFileDecoder {
         return String(validating: data.starts(with: utf8Mark) ? data.dropFirst(utf8Mark.count) : data, as: UTF8.self)
     }
 
+    /// Decodes the content of a text file, and throws if the content is not valid text.
+    ///
     /// - Throws: ``UserError`` with the number of the line that is not UTF-8. The error does not quote the line, which
     ///   may contain a secret.
     package static func decode(_ data: Data, of file: String) throws(UserError) -> String {

@@ -1,8 +1,8 @@
 package import ClusterModel
 package import Support
 
-/// Removes the pods from a node whose machine is known to be powered off. No kubelet can stop the pods, so the node
-/// gets the out-of-service taint, and Kubernetes deletes them.
+/// Removes the pods from a node whose machine is known to be powered off. The node's kubelet is not running, so it
+/// cannot stop the pods. Instead the node gets the out-of-service taint, which makes Kubernetes delete the pods.
 package struct DeadNodeEvacuation: Sendable {
     private let node: String
     private let owner: String
@@ -13,8 +13,11 @@ package struct DeadNodeEvacuation: Sendable {
         (self.node, self.owner, self.control, self.time) = (node, owner, control, time)
     }
 
+    /// Adds the out-of-service taint to the node, waits until the node's pods and volumes are gone, and removes the
+    /// taint.
+    ///
     /// - Parameter shouldContinue: called every second while the pods are being removed. If it returns false, the
-    ///   method stops waiting for them.
+    ///   method stops waiting.
     /// - Returns: the pods that were removed; nil if `shouldContinue` returned false.
     package func run(while shouldContinue: () async throws -> Bool) async throws -> [Pod]? {
         let pods = try await control.remainingResources(on: node).pods

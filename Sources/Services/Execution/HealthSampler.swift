@@ -10,7 +10,9 @@ struct HealthSampler {
     /// The workloads that each PDB selected when it was last seen.
     private var selectedWorkloads: [BudgetID: [WorkloadID]] = [:]
 
-    /// - Parameter earlier: the samples from before the run was resumed.
+    /// Creates a sampler that starts from the last known pod counts.
+    ///
+    /// - Parameter earlier: the samples that were recorded before the run was resumed.
     init(after earlier: [RunHealthSample] = []) {
         for sample in earlier { remember(sample) }
     }
@@ -29,7 +31,8 @@ struct HealthSampler {
         return changedSamples(in: present + gone) { _ in true }
     }
 
-    /// Returns the samples that result from these changes together. Empty before the first snapshot.
+    /// Applies all these changes of the cluster, and returns the resulting health samples. Empty before the first
+    /// snapshot.
     mutating func samples(after changes: [ClusterChange], at instant: Instant) -> [RunHealthSample] {
         for change in changes { counts?.apply(change) }
         return changedSamples(in: (counts?.changes() ?? []).compactMap { RunHealthSample($0, at: instant) }) {
@@ -38,8 +41,9 @@ struct HealthSampler {
         }
     }
 
-    /// Starts a gap in the measurements: returns an "unobserved" sample at `instant` for every workload and PDB. If the
-    /// last sample of one is newer than `instant`, its gap starts at the time of that sample.
+    /// Records that the cluster is not observed from `instant` on. Returns one "unobserved" sample for every workload
+    /// and PDB. If a workload or PDB already has a sample that is newer than `instant`, the time of that sample is used
+    /// instead.
     mutating func beginGap(at instant: Instant) -> [RunHealthSample] {
         counts = nil
         let gaps = last.values.filter(\.observed).map { sample in

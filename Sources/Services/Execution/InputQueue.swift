@@ -4,7 +4,8 @@ import Synchronization
 
 /// An input to the main loop of a run.
 enum RunInput: Sendable {
-    /// The test pod that checks whether the node can start pods has not started yet, for this reason.
+    /// Evenkeel has created a test pod to check that the node can start pods. The test pod has not started yet, and
+    /// `reason` says why.
     case probeWaits(node: String, reason: String)
     case tick
     case snapshot(Cluster)

@@ -16,12 +16,14 @@ package struct LiveWaveValidator: WaveValidator {
     private let estimates: DurationEstimates
     private let drainAhead: CountOrPercent?
 
+    /// Creates a validator for the waves of one run.
+    ///
     /// - Parameters:
     ///   - run: the ID of the run. Nodes that this run has cordoned do not block a wave.
-    ///   - time: the clock that decides whether a waiver (an accepted finding) has expired.
+    ///   - time: the clock that decides whether a waiver (a finding that the user has accepted) has expired.
     ///   - drainLimit: the timeout for all pods to leave a node.
-    ///   - drainAhead: how many extra nodes may be drained while the maximum number of nodes is in maintenance; nil for
-    ///     none.
+    ///   - drainAhead: how many extra nodes may be drained in advance while the maximum number of nodes is in
+    ///     maintenance; nil for none.
     package init(
         policy: MaintenancePolicy,
         planRequest: PlanRequest,
@@ -35,8 +37,8 @@ package struct LiveWaveValidator: WaveValidator {
         self.run = run
         self.time = time
         self.drainAhead = drainAhead
-        // Give the planner at least the default drain timeout. If the configured timeout is shorter, planning has
-        // already checked that the pods can terminate in time.
+        // The planner rejects pods that cannot terminate within the drain timeout. Give the planner at least the
+        // default timeout here. A shorter configured timeout was already checked when the plan was made.
         var estimates = DurationEstimates()
         estimates.drainTimeout = max(estimates.drainTimeout, drainLimit / .seconds(1))
         self.estimates = estimates
@@ -68,7 +70,8 @@ package struct LiveWaveValidator: WaveValidator {
         let nodes = Set(wave.nodes)
         let relevant = relevantPart(forDraining: nodes, in: cluster)
         let checker = verifier(of: relevant)
-        // Skip the search for target nodes if the wave breaks a rule no matter where its pods go.
+        // Some safety rules do not depend on where the evicted pods go. If the wave already breaks such a rule, skip
+        // the search for target nodes.
         if !input.violations(on: wave, by: checker, hasPlacement: false).isEmpty { return nil }
         // Any valid assignment of pods to nodes is good enough, so try a short search first.
         for effort in [Self.quickEffort, HopPlanner.defaultEffort] {
@@ -100,8 +103,8 @@ package struct LiveWaveValidator: WaveValidator {
             at: input.now,
             detail: .obstacles
         )
-        // Find the nodes that the new plan leaves out, for example because another tool is maintaining them. They must
-        // not block the other nodes, so they move to a last wave.
+        // Find the nodes that the new plan leaves out, for example because another tool is maintaining them. These
+        // nodes must not block the other nodes, so they are put into an extra wave at the end.
         let late = Set(remaining).subtracting(rest.nodes)
         let isLeftOut = wave.nodes.allSatisfy {
             !late.contains($0) || rest.hasExternalObstacle($0) || cluster.node($0) == nil
@@ -110,8 +113,8 @@ package struct LiveWaveValidator: WaveValidator {
             let obstacle = rest.obstacle(to: wave)
             return .blocked(reason: obstacle?.message ?? "its pods stand elsewhere than planned", fix: obstacle?.fix)
         }
-        // Verify the first wave of the new plan. If it has the same nodes as the original wave, only the target nodes
-        // of its pods have changed.
+        // Verify the first wave of the new plan. That wave may have the same nodes as the original wave, with other
+        // target nodes for its pods. In that case the original waves are kept.
         if let violation = input.violations(on: first, by: verifier(of: cluster)).first {
             return .blocked(reason: "\(violation)")
         }
@@ -121,11 +124,11 @@ package struct LiveWaveValidator: WaveValidator {
         return .replaced(reason: "wave \(wave.number) no longer fits where its pods stand now", by: waves)
     }
 
-    /// Puts the nodes that cannot be planned now into one last wave. In an upgrade, they go straight to the target
-    /// version.
+    /// Puts the nodes that cannot be planned now into one extra wave at the end. In an upgrade, these nodes go straight
+    /// to the target version.
     ///
-    /// The delay does not violate the version skew policy. The control plane is upgraded only if no kubelet falls too
-    /// far behind, and that check includes these nodes.
+    /// Upgrading these nodes late cannot violate the version skew policy. Before each control plane upgrade, Evenkeel
+    /// checks that no kubelet would fall too far behind. That check includes these nodes.
     private func lastWave(of remaining: [String], _ late: Set<String>) -> [PlannedWave] {
         if late.isEmpty { return [] }
         var late = late
@@ -139,10 +142,12 @@ package struct LiveWaveValidator: WaveValidator {
         PlanVerifier(cluster: cluster, policy: policy(), request: planRequest, run: run)
     }
 
-    /// Returns the nodes of later waves that can safely start now, while other nodes are still in maintenance.
+    /// Returns the nodes of later waves whose maintenance can safely start now, while other nodes are still in
+    /// maintenance.
     ///
-    /// First checks that the policy and the PDBs allow each candidate in addition to the cordoned nodes. Then checks
-    /// that the candidate's pods fit on other nodes, together with the pods of the nodes that are draining.
+    /// First checks that the policy and the PDBs allow draining a candidate node in addition to the nodes that are
+    /// already cordoned. Then checks that the other nodes have room for the candidate's pods, and for the pods of the
+    /// nodes that are draining.
     package func earlyStarts(for request: EarlyStartInput, in cluster: Cluster) -> [EarlyStart] {
         let now = time.now
         var rules = policy()
@@ -152,13 +157,14 @@ package struct LiveWaveValidator: WaveValidator {
         }
         var queue = eligibleCandidates(request, cluster.controlPlane)[...]
         var refusals = 0
-        // If the first candidate nodes cannot start, try further ones. A node whose pods fit nowhere must not block the
-        // others.
+        // If the first candidate nodes cannot be drained now, try the next candidates. A node whose pods fit nowhere
+        // must not block the other candidates.
         while refusals < Self.maxRefusals,
             let (nodes, relevant, verifier) = admissible(from: &queue, request, by: rules, in: cluster, at: now)
         {
-            // Check only capacity here, without disruption limits. The PDBs were checked above. Checking them again
-            // would wrongly fail, because the drains in progress have already used up the allowed disruptions.
+            // Check only capacity here. So remove the PDBs, and the disruption limit that Evenkeel applies to workloads
+            // without a PDB (`defaultBudget`). These limits were checked above. A second check would wrongly fail,
+            // because the drains in progress have already used up the allowed disruptions.
             var unbound = rules
             unbound.defaultBudget = nil
             let (baseCluster, checker) = (relevant.withoutBudgets, verifier.withoutBudgets)
@@ -171,11 +177,11 @@ package struct LiveWaveValidator: WaveValidator {
         return []
     }
 
-    /// Finds a batch of nodes that can start together. Tries all nodes, then the first half, and so on. Skips a node
-    /// that cannot even start alone.
+    /// Finds a batch of nodes that can be drained together. Tries all nodes, then the first half of them, and so on.
+    /// Skips a node that cannot even be drained alone.
     ///
-    /// - Parameter waiting: checks a batch, and returns nil if it cannot start. Otherwise returns the pods that would
-    ///   stay Pending until their own node is back.
+    /// - Parameter waiting: checks a batch, and returns nil if the batch cannot be drained. Otherwise returns the pods
+    ///   that would stay Pending until their own node is back.
     private static func largestSafeBatch(
         of nodes: [String],
         waiting: (ArraySlice<String>) -> Set<PodID>?
@@ -196,8 +202,9 @@ package struct LiveWaveValidator: WaveValidator {
         return []
     }
 
-    /// Checks whether the candidate nodes can be drained together with the nodes that are already draining. Returns the
-    /// pods that would stay Pending until their own node is back. Nil if capacity is lacking.
+    /// Checks whether the candidate nodes can be drained together with the nodes that are already draining. If they
+    /// can, returns the pods that would stay Pending until their own node is back. Returns nil if the cluster has too
+    /// little capacity.
     private func waiting(
         with batch: some Collection<String>,
         _ request: EarlyStartInput,
@@ -232,9 +239,11 @@ package struct LiveWaveValidator: WaveValidator {
         return fresh.waiting
     }
 
-    /// True if starting these nodes now would cause an avoidable outage. In such an outage, all healthy pods of a
-    /// workload stay Pending until their nodes are back. It is avoidable if the pods could move elsewhere once the
-    /// other cordoned nodes have returned. A faster run is not worth an outage.
+    /// True if draining these nodes now would cause an avoidable outage of a workload. An outage means that all healthy
+    /// pods of the workload are evicted, and stay Pending until their own nodes are back.
+    ///
+    /// The outage is avoidable if a later drain could move the pods to nodes that are still cordoned now. In that case
+    /// the run waits, because a faster run is not worth an outage.
     private func isNeedlessOutage(
         _ waiting: Set<PodID>,
         _ request: EarlyStartInput,
@@ -258,8 +267,8 @@ package struct LiveWaveValidator: WaveValidator {
         }
     }
 
-    /// Returns the first candidate nodes that pass every check except capacity, up to the limit on unavailable nodes.
-    /// Nil if no candidate passes.
+    /// Returns the first candidate nodes that may be drained now, if capacity is ignored. The result stays within the
+    /// limit on unavailable nodes. Nil if no candidate may be drained.
     ///
     /// Candidates are checked in small batches: the first ones usually pass, and each extra node makes the check
     /// slower.
@@ -304,20 +313,23 @@ package struct LiveWaveValidator: WaveValidator {
     /// The planner's effort level for a quick search. Waves are validated often during a run, so each validation must
     /// be fast.
     private static let quickEffort = 0
-    /// When searching for nodes that can start ahead of their wave, give up after this many candidates were rejected.
+    /// Limits the search for nodes whose maintenance can start before their planned wave. The search ends after this
+    /// many candidate nodes were rejected.
     private static let maxRefusals = 4
 
-    /// Returns the candidate nodes that may start ahead of their wave. If any control plane nodes are among the
-    /// candidates, only those may start.
+    /// Returns the candidate nodes whose maintenance may start before their planned wave. If some candidates are
+    /// control plane nodes, only the control plane nodes are returned.
     private func eligibleCandidates(_ request: EarlyStartInput, _ controlPlane: ControlPlane) -> [String] {
         let members = request.candidates.filter(controlPlane.contains)
         return members.isEmpty ? request.candidates : members
     }
 
+    /// Makes a new plan for these nodes on the live cluster.
+    ///
     /// - Parameters:
     ///   - version: the target version of the wave, in an upgrade through several versions.
-    ///   - hasRounds: true if the nodes are an already planned wave. Its pods may then be evicted in as many successive
-    ///     batches as their PDBs require.
+    ///   - hasRounds: true if the nodes already form one planned wave. The wave's pods may then be evicted in as many
+    ///     successive batches (rounds) as their PDBs require.
     private func plan(
         for nodes: [String],
         to version: Version?,
@@ -345,8 +357,8 @@ package struct LiveWaveValidator: WaveValidator {
         return planner.plan()
     }
 
-    /// Returns the policy. Its canary setting (maintain a few workers first, and watch them) is removed unless
-    /// `withCanary` is true.
+    /// Returns the maintenance policy for planning. Unless `withCanary` is true, the copy has no canary setting. That
+    /// setting makes a run maintain a few worker nodes first, and observe them before it continues.
     private func policy(withCanary: Bool = false) -> MaintenancePolicy {
         var policy = policy
         if !withCanary { policy.canary = nil }
@@ -369,8 +381,8 @@ private struct WaveValidationInput {
         later = Set(remaining).subtracting(wave.nodes)
     }
 
-    /// Returns the violations that the verifier finds in the wave, using the nodes and pod moves of the newly planned
-    /// wave `fresh`.
+    /// Verifies `fresh`, a version of this wave that was just planned on the live cluster. Returns the safety rules
+    /// that its nodes and pod moves violate.
     func violations(on fresh: Wave, by verifier: PlanVerifier, hasPlacement: Bool = true) -> [PlanViolation] {
         verifier.liveViolations(
             of: fresh.nodes,
@@ -391,8 +403,8 @@ extension Wave {
 }
 
 extension Plan {
-    /// True if the node is blocked by something that the run cannot change, such as external maintenance or a NotReady
-    /// machine.
+    /// True if the node's maintenance is blocked by something that the run cannot change. For example, another tool is
+    /// maintaining the node, or the node is NotReady.
     fileprivate func hasExternalObstacle(_ node: String) -> Bool {
         obstacles.contains { $0.node == node && Self.externalRules.contains($0.rule) }
     }
@@ -401,8 +413,9 @@ extension Plan {
         .externalCordon, .externalMaintenance, .nodeNotReady, .slowShutdown, .evictionForbidden,
     ]
 
-    /// Returns the main finding that blocks the wave. Prefers findings on the wave's own nodes. Among these, prefers a
-    /// cause outside the run, such as a NotReady node, because the other findings result from it.
+    /// Returns the finding that best explains why the wave is blocked. Findings on the wave's own nodes are preferred.
+    /// Among those findings, an external cause such as a NotReady node comes first, because the other findings result
+    /// from that cause.
     fileprivate func obstacle(to wave: Wave) -> Finding? {
         let own = obstacles.filter { $0.node.map(wave.nodes.contains) == true }
         return own.first { Self.externalRules.contains($0.rule) } ?? own.first ?? obstacles.first

@@ -10,7 +10,9 @@ package struct MessageOutbox<Message: Sendable>: Sendable {
     private let waiting = UndeliveredMessageQueue<Message>()
     private let wakeSignal = AsyncStream<Void>.makeStream()
 
-    /// - Parameter deliver: delivers one message. The next message waits until it returns.
+    /// Creates an empty outbox.
+    ///
+    /// - Parameter deliver: delivers one message. The next message is delivered only after this closure has returned.
     package init(time: any WallClock, deliver: @escaping @Sendable (Message) async -> Void) {
         (self.time, self.deliver) = (time, deliver)
     }
@@ -21,7 +23,8 @@ package struct MessageOutbox<Message: Sendable>: Sendable {
     /// The messages that were not delivered, in order. Valid only after ``during(_:)`` has returned.
     package var undelivered: [Message] { waiting.all }
 
-    /// Delivers messages while `body` runs, and the remaining ones for up to 15 seconds afterwards.
+    /// Delivers messages while `body` runs. After `body` has ended, continues to deliver the remaining messages for up
+    /// to 15 seconds.
     package func during<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
         try await Self.during([self], time: time, limit: .seconds(15), waitForStop: nil, body)
     }
@@ -80,6 +83,8 @@ private final class UndeliveredMessageQueue<Message: Sendable>: Sendable {
 
     private let state = Mutex(State())
 
+    /// Adds a message to the end of the queue.
+    ///
     /// - Returns: false if the queue is full.
     func add(_ message: Message) -> Bool {
         state.withLock { state in

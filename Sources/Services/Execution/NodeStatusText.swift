@@ -4,10 +4,12 @@ package import Rollout
 /// Describes the state of a node, and what happens next, in one line.
 package struct NodeStatusText {
     let stateMachine: RunStateMachine
-    /// The reason why the run has stopped, is stopping or waits. Nil if it continues as planned.
+    /// The reason why the run has stopped, is stopping, or is waiting. Nil if the run continues as planned.
     let reason: String?
     let isRunning: Bool
 
+    /// Prepares the descriptions for the nodes of a run.
+    ///
     /// - Parameter isRunning: true if an Evenkeel process is executing the run at the moment.
     package init(_ stateMachine: RunStateMachine, reason: String?, isRunning: Bool) {
         self.stateMachine = stateMachine

@@ -16,6 +16,8 @@ package struct RunCheckpoint: Sendable {
 
     package init() {}
 
+    /// Adds an event of the run to the checkpoint.
+    ///
     /// - Parameter wave: the wave that was current before this event.
     package mutating func add(_ entry: RecordedEvent, in wave: Wave?) {
         if entry.event.endsWaitForFirstPod {
@@ -40,13 +42,14 @@ package struct RunCheckpoint: Sendable {
         }
         finishedWaves.append(["\(end.milliseconds)"] + ends.map { "\($0.0),\($0.1)" })
         let settled = Set(ends.map(\.0))
-        // Drop the events of finished nodes, except `probeUnavailable`. That event shows that the node could not be
-        // tested with a probe pod, so the run must keep watching the node after its wave.
+        // Drop the events of finished nodes, except `probeUnavailable`. That event means that Evenkeel could not start
+        // a test pod to check the node. The run needs the event, because it must keep watching such a node after its
+        // wave.
         recentEvents.removeAll { entry in
             !entry.event.isProbeUnavailable && entry.event.node.map(settled.contains) == true
         }
-        // Keep `resumed` events only while `nodeFailed` events remain. A resume retries the failed nodes, so it still
-        // affects their state.
+        // Keep `resumed` events only if the checkpoint still has `nodeFailed` events. Resuming a run retries its failed
+        // nodes, so the `resumed` event is needed to restore the state of those nodes.
         let hasFailures = recentEvents.contains { if case .nodeFailed = $0.event { true } else { false } }
         recentEvents = recentEvents.filter { entry in
             if case .resumed = entry.event { return hasFailures }
@@ -171,8 +174,9 @@ extension RunEvent {
         }
     }
 
-    /// True if this event makes some details of earlier events of the same kind unnecessary, so that the checkpoint can
-    /// drop them.
+    /// True if this event makes details of earlier events of the same kind obsolete, so that the checkpoint can drop
+    /// those details. For example, a new `waveAdmitted` event makes the healthy pod counts of the previous wave
+    /// obsolete.
     fileprivate var supersedesEarlier: Bool {
         switch self {
         case .sessionStarted, .waveAdmitted: true
@@ -180,7 +184,8 @@ extension RunEvent {
         }
     }
 
-    /// Drops the details of this event that are no longer needed after `later`, a newer event of the same kind.
+    /// Drops the details of this event that `later`, a newer event of the same kind, makes obsolete. An example is the
+    /// healthy pod counts from the start of an earlier wave.
     fileprivate mutating func dropDetails(supersededBy later: RunEvent) {
         switch (self, later) {
         case (.sessionStarted(var session), .sessionStarted):

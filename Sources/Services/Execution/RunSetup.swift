@@ -10,12 +10,13 @@ package struct RunSetup: Sendable {
     package var jobs: [String: NodePlaybookTask]
     /// The time after which the Lease expires unless it is renewed.
     package var leaseDuration: Duration
-    /// The user and the process that start or resume the run, for the journal's `takenUp` event. If nil, that event is
-    /// not recorded.
+    /// The user and the process that start or resume the run. They are written to the journal in a `takenUp` event. If
+    /// nil, no such event is written.
     package var session: RunSession?
     /// True to abort the run instead of continuing it.
     package var abortsRun: Bool
-    /// The holder name for the Lease, unique to this computer and its journal. Defaults to the run's ID.
+    /// The name under which this process holds the Lease. The name is unique to this computer and its journal. Defaults
+    /// to the run's ID.
     package var holder: String
     /// The run's record in the form that is stored in the cluster. To save space, the plan in this record omits the
     /// parts that can be computed again.
@@ -27,8 +28,8 @@ package struct RunSetup: Sendable {
     package var unreachableNodes: [String: String]
     /// The node whose machine this process has found to be powered off, with a description of the evidence.
     package var poweredOffNode: (node: String, proof: String)?
-    /// True if users follow the run's progress. The run then checks every few seconds what each node is waiting for.
-    /// False in a simulation.
+    /// True if a user can see the run's progress. The run then checks every few seconds what each node is waiting for,
+    /// in order to show it. False in a simulation.
     package var isWatched: Bool
 
     package init(
@@ -72,7 +73,7 @@ package struct NodePlaybookTask: Sendable {
     package var target: NodeSSHTarget
     /// The script that checks whether the node needs maintenance. Nil if the node is maintained without such a check.
     package var needed: String?
-    /// The scripts that check the machine before a run begins.
+    /// The playbook's scripts that check the node before a run begins.
     package var preflight: [PlaybookStep] = []
     /// The steps that run before the node is cordoned.
     package var preparations: [PlaybookStep]
@@ -99,7 +100,7 @@ package struct NodePlaybookTask: Sendable {
     /// True if the playbook runs anything before the node is cordoned.
     package var hasPreparation: Bool { needed != nil || !preparations.isEmpty }
 
-    /// True if the playbook runs anything on the machine.
+    /// True if the playbook runs anything on the node.
     package var hasWork: Bool { hasPreparation || !steps.isEmpty }
 
     /// Returns the environment variables for scripts. In an upgrade through several versions, each wave has its own
@@ -112,7 +113,7 @@ package struct NodePlaybookTask: Sendable {
     }
 }
 
-/// An error that ends a run's process without a normal halt.
+/// An error that makes the Evenkeel process leave a run at once, without the normal steps of a halt.
 package enum ExecutionError: Error, Hashable, Sendable {
     /// Another run holds the Lease.
     case leaseHeld(by: String, renewed: Instant?)

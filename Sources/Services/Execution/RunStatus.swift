@@ -11,7 +11,8 @@ package struct RunStatus: Hashable, Sendable, Codable {
     /// The number of nodes that are finished or skipped.
     package var done: Int
     package var total: Int
-    /// The nodes of the current wave that have not recovered yet, in the wave's order.
+    /// The status of each node of the current wave that has not yet recovered from its maintenance. In the wave's
+    /// order.
     package var nodes: [NodeRunStatus]
     /// What the whole run is waiting for. Nil while the run's nodes make progress.
     package var wait: WaitDescription?
@@ -64,7 +65,7 @@ package struct NodeRunStatus: Hashable, Sendable, Codable {
     /// What the node is waiting for before its next phase. Nil if the node is not waiting, or if that was not checked
     /// yet.
     package var wait: WaitDescription?
-    /// The step that is running on the node's machine.
+    /// The playbook step that is executing on the node now.
     package var runningStep: RunningStepStatus?
 
     package init(
@@ -93,17 +94,17 @@ package struct NodeRunStatus: Hashable, Sendable, Codable {
     }
 }
 
-/// A playbook step that is running on a machine.
+/// A playbook step that is executing on a node.
 package struct RunningStepStatus: Hashable, Sendable, Codable {
     package var name: String
     package var since: Instant
     /// The time when the step's current script or reboot times out.
     package var until: Instant?
-    /// The median duration of the step on the other nodes of the run. Nil if it has not finished on any.
+    /// The median duration of the step on the other nodes of the run. Nil if the step has not finished on any node yet.
     package var medianDuration: Duration?
     /// The last lines of the step's output, without secrets.
     package var output: [String]
-    /// True if the step waits for another Evenkeel script on the machine to end.
+    /// True if the step cannot start until another Evenkeel script on the node has ended.
     package var isBlocked: Bool
 
     package init(

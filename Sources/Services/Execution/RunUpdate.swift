@@ -2,11 +2,11 @@ package import BackendAPI
 package import ClusterModel
 package import Rollout
 
-/// A progress update that a run sends to its observers.
+/// A progress update that a run sends to its observers, such as the progress display.
 package enum RunUpdate: Sendable {
     /// An event that has happened and is in the journal.
     case event(RunEvent, at: Instant)
-    /// The run is waiting, for this reason. Sent when the wait begins, and then every minute.
+    /// The run is waiting, for this reason. Sent when the waiting begins, and then every minute.
     case waiting(RunWaitReason, at: Instant)
     /// A pod of the workload is being evicted from the node.
     case leaving(PodID, of: WorkloadID, from: String, at: Instant)
@@ -18,26 +18,27 @@ package enum RunUpdate: Sendable {
     case status(RunStatus)
 }
 
-/// An outside condition that a run is waiting for.
+/// The reason why a run or one of its nodes is waiting.
 package enum RunWaitReason: Hashable, Sendable {
-    /// The next wave cannot be validated as safe against the live cluster. The run stops waiting at `until`. `fix` is
-    /// the plan's advice on how to remove the cause.
+    /// The next wave cannot start, because a check against the live cluster does not show that the wave is safe. The
+    /// run stops waiting at `until`. `fix` is advice for the user on how to remove the cause.
     case unproven(wave: Int, reason: String, until: Instant?, fix: String? = nil)
     /// A gate (a configured health check) is failing. If the check still fails at `until`, the run halts.
     case gate(name: String, reason: String, until: Instant)
     /// The run has lost its watch on the cluster's API, so it cannot see the cluster's state.
     case unreadable(reason: String)
-    /// The next wave waits for a maintenance window, or for the end of the observation period after the first (canary)
-    /// nodes.
+    /// The next wave cannot start before a certain time. Either no maintenance window is open, or the run is still
+    /// observing the first (canary) nodes that it has maintained.
     case window(reason: String)
-    /// Another run holds the Lease when this run's maintenance window opens.
+    /// This run's maintenance window has opened, but another run holds the Lease. This run waits until the Lease is
+    /// free.
     case leaseHeld(by: String)
-    /// The next step on a cordoned node is not safe to run now.
+    /// The next playbook step on a cordoned node is not safe to run now.
     case step(node: String, reason: String)
     /// The node cannot begin its next phase yet. If the node is still waiting at `until`, its maintenance fails.
     case node(String, reason: String, until: Instant?)
-    /// The whole run waits, either after a wave or until nodes are prepared for their maintenance. If the run is still
-    /// waiting at `until`, it halts.
+    /// The whole run is waiting, either between two waves or until the playbook's preparation steps have finished on
+    /// the nodes. If the run is still waiting at `until`, the run halts.
     case run(reason: String, until: Instant?)
 
     /// The reason for the wait, in one line.
@@ -53,7 +54,8 @@ package enum RunWaitReason: Hashable, Sendable {
         }
     }
 
-    /// Identifies what is waiting. The key stays the same when the reason changes.
+    /// Identifies what is waiting, for example `wave 3` or `node worker-1`. The key stays the same when the text of the
+    /// reason changes.
     package var key: String {
         switch self {
         case .unproven(let wave, _, _, _): "wave \(wave)"
@@ -76,8 +78,9 @@ package enum RunWaitReason: Hashable, Sendable {
         }
     }
 
-    /// True if this reason for waiting stays in effect until the run explicitly clears it. The run checks the other
-    /// reasons again and again.
+    /// True if the run remembers this reason for waiting, and repeats its message until the reason is explicitly
+    /// cleared. False for reasons that the run does not need to remember, because it determines them again at each
+    /// check.
     fileprivate var isPersistent: Bool {
         switch self {
         case .step, .node, .run: false
@@ -86,22 +89,22 @@ package enum RunWaitReason: Hashable, Sendable {
     }
 }
 
-/// Limits how often the message that a run or a node is waiting is repeated.
+/// Limits how often Evenkeel repeats a "waiting for …" message about a run or a node.
 struct WaitMessageThrottle {
     static let interval: Duration = .seconds(60)
-    /// The minimum time between two messages about waiting, even if the reason has changed. Reasons contain numbers
-    /// that may change all the time.
+    /// The minimum time between two "waiting for …" messages, even if the reason has changed. Without this limit there
+    /// would be too many messages, because a reason can contain numbers that change all the time.
     static let changeInterval: Duration = .seconds(10)
-    /// The time between two messages that a single node is still waiting. Longer than the time for the whole run,
-    /// because many nodes wait at once.
+    /// The time between two messages that a single node is still waiting. This is longer than the interval for messages
+    /// about the whole run, because many nodes can wait at once.
     static let nodeInterval: Duration = .seconds(300)
 
     /// The reasons why the whole run is waiting now, indexed by `RunWaitReason.key`.
     private(set) var current: [String: RunWaitReason] = [:]
     private var lastReports: [String: (wait: RunWaitReason, at: Instant)] = [:]
 
-    /// True if a message about this reason for waiting is due. A message is due when the waiting begins, soon after the
-    /// reason changes, and otherwise at a regular interval.
+    /// True if a "waiting for …" message with this reason should be shown now. A message is shown when the waiting
+    /// begins, soon after the reason changes, and otherwise at a regular interval.
     mutating func isDue(_ wait: RunWaitReason, at instant: Instant) -> Bool {
         let key = wait.key
         if wait.isPersistent { current[key] = wait }
@@ -114,7 +117,8 @@ struct WaitMessageThrottle {
         return true
     }
 
-    /// Records that the run no longer waits for its watch on the cluster to be restored.
+    /// Records that the watch on the cluster works again, so that the run is no longer reported as waiting for the
+    /// watch.
     mutating func watchRestored() { end(RunWaitReason.cluster) }
 
     /// Forgets all reasons for waiting, because the wave has started.

@@ -1,7 +1,8 @@
 package import ClusterModel
 import Synchronization
 
-/// Tracks the steps that are running on machines, and how long steps have taken. Can be used from any thread.
+/// Tracks the playbook steps that are executing on nodes, and how long earlier steps have taken. Can be used from any
+/// thread.
 final class RunningStepTracker: Sendable {
     private struct Step {
         var name: String
@@ -28,10 +29,10 @@ final class RunningStepTracker: Sendable {
         state.withLock { $0.steps[node] = Step(name: name, since: now) }
     }
 
-    /// Records that the step on this node has ended.
+    /// Records that the playbook step on this node has ended.
     ///
-    /// - Parameter isDone: true if the step did its work. Only then is the duration kept, for the step's median
-    ///   duration.
+    /// - Parameter isDone: true if the step did its work. Only the durations of such steps are used to compute the
+    ///   median duration.
     func end(on node: String, isDone: Bool, at now: Instant) {
         state.withLock { state in
             guard let step = state.steps.removeValue(forKey: node), isDone else { return }

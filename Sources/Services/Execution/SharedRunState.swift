@@ -13,14 +13,14 @@ package struct SharedRunState: Hashable, Sendable, Codable {
     package var run: RunRecord
     /// The Lease holder name of the computer that wrote this state to the cluster.
     package var holder: String
-    /// The user behind `holder`, as `USER@HOST`.
+    /// The user who executes the run on the computer that `holder` names, as `USER@HOST`.
     package var user: String
     package var savedAt: Instant
-    /// Identifies the period in which the computer that wrote this state executes the run. The ID comes from that
-    /// computer's journal.
+    /// An ID that changes each time another computer takes the run over. The ID comes from the journal of the computer
+    /// that wrote this state.
     package var ownershipID: String?
-    /// The IDs of earlier runs that have ended. A computer whose journal still shows such a run as unfinished must not
-    /// resume the run.
+    /// The IDs of earlier runs that have ended. The journal on another computer may still show such a run as
+    /// unfinished. This list keeps that computer from resuming the run.
     package var ended: [String]?
     /// The run's current waves. They differ from the plan's waves if the run has planned again.
     var waves: [PlannedWave]?
@@ -28,12 +28,14 @@ package struct SharedRunState: Hashable, Sendable, Codable {
     var isReplanned: Bool?
     /// The finished waves, in the format of `RunCheckpoint`.
     var finishedWaves: [[String]]?
-    /// The number of healthy pods of each workload at the start of the current wave. During the observation period
-    /// after a canary wave, the numbers are from the start of that wave. Each entry has the form `KIND NAMESPACE NAME
-    /// HEALTHY WAITING`.
+    /// The number of healthy pods of each workload at the start of the current wave. Each entry has the form `KIND
+    /// NAMESPACE NAME HEALTHY WAITING`.
+    ///
+    /// A canary wave (a first, small wave) is followed by an observation period. During that period, the numbers are
+    /// still those from the start of the canary wave.
     var baseline: [String]?
-    /// The events since the last finished wave. In the stored form, the current wave's counts of healthy pods are moved
-    /// from these events to `baseline`.
+    /// The events since the last finished wave. When the state is encoded, the healthy pod counts are taken out of
+    /// these events, and stored in `baseline` instead.
     var events: [RecordedEvent]
 
     package init(run: RunRecord, holder: String, user: String, savedAt: Instant) {
@@ -52,8 +54,8 @@ package struct SharedRunState: Hashable, Sendable, Codable {
         self.holder == holder || self.holder == Self.legacyName(of: holder)
     }
 
-    /// Returns the holder name as the first releases wrote it. The name ends in four hexadecimal bytes, and those
-    /// releases omitted each byte's leading zero.
+    /// Returns the Lease holder name in the form that the first Evenkeel releases wrote. The name ends in four
+    /// hexadecimal bytes. Those releases omitted the leading zero of each byte, and wrote `a` for `0a`.
     private static func legacyName(of holder: String) -> String {
         let digits = Array(holder.suffix(8))
         guard digits.count == 8, digits.allSatisfy(\.isHexDigit) else { return holder }
@@ -63,11 +65,11 @@ package struct SharedRunState: Hashable, Sendable, Codable {
         return holder.dropLast(8) + bytes.joined()
     }
 
-    /// True if the run was last executed with this journal, even if the journal's folder has moved or the host was
-    /// renamed.
+    /// True if this journal is the one with which the run was last executed. The check works even if the journal's
+    /// folder has moved or the host was renamed.
     ///
     /// - Throws: `ExecutionError.journalTruncated` if the journal lacks the last event that is stored in the cluster.
-    ///   In that case, the folder may have been copied, and the run continued from the copy.
+    ///   This can happen if the folder was copied, and the run was continued from the copy.
     package func isLatest(in journal: any RunJournal) async throws -> Bool {
         guard let ownershipID, try await journal.ownershipID(of: run.id) == ownershipID else { return false }
         // Every event in the cluster was first written to the journal, with the same timestamp. So a complete journal
@@ -93,8 +95,9 @@ package struct SharedRunState: Hashable, Sendable, Codable {
         let waves = stateMachine.spec.waves.map(PlannedWave.init)
         copy.waves = waves
         copy.isReplanned = waves != planned.map(PlannedWave.init)
-        // Keep the counts of healthy pods from the start of the finished canary wave (the first nodes). During the
-        // observation period after that wave, the workloads are compared with these counts.
+        // The canary wave (a first, small wave) has finished, and its observation period (`soakEnd`) has begun. Keep
+        // the healthy pod counts from the start of that wave. During the observation period, the workloads are compared
+        // with these counts.
         if stateMachine.soakEnd != nil {
             copy.baseline = stateMachine.baseline.sorted { $0.key < $1.key }
                 .map { WorkloadHealth(workload: $0.key, healthy: $0.value).compactText }
@@ -133,15 +136,15 @@ package struct SharedRunState: Hashable, Sendable, Codable {
 
     private var allNodes: [String] { Set((waves ?? []).flatMap(\.nodes)).sorted() }
 
-    /// True if the event must be stored in the cluster. Such an event marks work that a computer which takes the run
-    /// over must not repeat, or must undo.
+    /// True if the event must be stored in the cluster, because another computer needs the event to take the run over.
+    /// Such an event records work that the other computer must not repeat, or must undo.
     static func mustStore(_ event: RunEvent) -> Bool {
         switch event {
-        // These events need not be stored: a computer that takes the run over can repeat the work. A node's preparation
-        // steps first check whether they are already done.
+        // These events need not be stored in the cluster: a computer that takes the run over can safely repeat this
+        // work. For example, a node's preparation steps first check whether they are already done.
         case .evictionAdmitted, .evictionRefused, .deletionAdmitted, .podGone, .nodeStartsPaused, .prepared: false
-        // These events need not be stored: a computer that takes the run over reads node readiness from the cluster,
-        // and starts its own probe pod.
+        // These events need not be stored in the cluster. A computer that takes the run over reads node readiness from
+        // the cluster, and starts its own test pod on the node.
         case .nodeNotReady, .nodeReadyAgain, .podStarted: false
         case .stepNotice, .stepRetried: false
         default: true
@@ -170,8 +173,8 @@ extension RunEvent {
 
     fileprivate var isAdmission: Bool { if case .waveAdmitted = self { true } else { false } }
 
-    /// Removes the node names from a `takenUp` event if all nodes have the same steps. The stored waves already list
-    /// these names.
+    /// Saves space in a `takenUp` event, which lists the playbook steps of each node. If all nodes have the same steps,
+    /// the node names are removed from the event. The names can be restored from the stored waves.
     fileprivate mutating func dropNodeNames(_ all: [String]) {
         guard case .sessionStarted(var session) = self, session.steps.count == 1, session.steps[0].nodes == all else {
             return
@@ -219,8 +222,8 @@ actor SharedRunStateWriter {
     private var wanted = 0
     private var saved = 0
     private var isSaving = false
-    /// The encoded states that this process has sent since its last confirmed write. The server may have stored any of
-    /// them.
+    /// The encoded states that this process has sent since its last confirmed write. These writes were not confirmed,
+    /// but the API server may still have stored any of them.
     private var unconfirmedTexts: Set<String> = []
     private var waiters: [CheckedContinuation<Void, Never>] = []
     /// The earliest time for the next write. Nil while writes succeed.
@@ -237,12 +240,13 @@ actor SharedRunStateWriter {
         self.version = version
     }
 
-    /// Stores the run's state in the cluster, and waits for the write. After a failed write, calls write nothing until
-    /// the retry is due: they only check whether another computer has written. The next successful write includes the
-    /// skipped changes.
+    /// Stores the run's state in the cluster, and waits for the write.
     ///
-    /// - Throws: `ExecutionError.takenOver` if another computer has written. `ClusterAPIError.unreachable` for the
-    ///   first failed write only.
+    /// After a write has failed, further calls write nothing until the retry delay has passed. These calls only check
+    /// whether another computer has written the state. The next successful write includes the skipped changes.
+    ///
+    /// - Throws: `ExecutionError.takenOver` if another computer has written the state. `ClusterAPIError.unreachable`
+    ///   for the first failed write only.
     ///
     /// - Parameter event: the event that was just recorded, and led to this state.
     func save(_ state: SharedRunState, after event: RunEvent) async throws {
@@ -257,7 +261,8 @@ actor SharedRunStateWriter {
             for waiter in waiters { waiter.resume() }
             waiters = []
         }
-        // Always try to write the last event of a process, because no later write will follow.
+        // Skip the write while the retry delay after a failed write has not passed. The exception is the last event of
+        // this process: always try to write it, because no later write will follow.
         if let nextTry, time.now < nextTry, !event.endsProcess {
             return try await requireNoOtherWriter()
         }
@@ -313,17 +318,19 @@ actor SharedRunStateWriter {
         }
     }
 
-    /// The maximum number of attempts when a write conflicts with this process's own earlier writes. After these
-    /// attempts, the state is written with a later event.
+    /// The maximum number of attempts to write the run's state. A write can conflict with an earlier write of this
+    /// process that the server has applied late. If all attempts conflict, the state is written again after a later
+    /// event.
     private static let maxAttempts = 8
 
-    /// Replaces the run state in the cluster, unless another process has written it.
+    /// Replaces the run state in the cluster, unless another process has written it. If the stored state was deleted,
+    /// it is created again.
     ///
-    /// A slow server may still apply an earlier write that this process has given up. That write is recognized by its
-    /// text and overwritten. The holder name cannot identify the writer, because a cloned computer has the same name
-    /// and folder. If the stored state was deleted, it is created again.
+    /// A slow server may still apply an earlier write that this process has given up. This method recognizes such a
+    /// write by its text, and overwrites it. Comparing the Lease holder name would not be enough, because a cloned
+    /// computer has the same host name and folder.
     ///
-    /// - Returns: false if another process has written.
+    /// - Returns: false if another process has written the state.
     private func replaceCopy(by text: String) async throws -> Bool {
         unconfirmedTexts.insert(text)
         for attempt in 1...Self.maxAttempts {

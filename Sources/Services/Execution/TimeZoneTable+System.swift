@@ -5,7 +5,8 @@ package import Rollout
 import Support
 
 extension TimeZoneTable {
-    /// Loads the named zone from this machine's time zone data, for two years from `start`. Nil for an unknown name.
+    /// Loads the UTC offsets of a time zone for two years from `start`. Uses the time zone data of the computer that
+    /// runs Evenkeel. Nil for an unknown name.
     package init?(systemZone name: String, from start: Instant) {
         guard let zone = TimeZoneParser.zone(name) else { return nil }
         func offset(_ milliseconds: Int64) -> Int64 {
@@ -17,7 +18,8 @@ extension TimeZoneTable {
         for moment in stride(from: first + step, through: first + 740 * 86_400_000, by: Int64.Stride(step)) {
             let present = offset(moment)
             guard present != shifts.last?.offset else { continue }
-            // Find the exact second of the offset change by binary search.
+            // The UTC offset has changed in this interval, for example for daylight saving time. Find the exact second
+            // of the change by binary search.
             var (before, after) = ((moment - step) / 1000, moment / 1000)
             while after - before > 1 {
                 let middle = (before + after) / 2

@@ -11,14 +11,16 @@ struct WatchFreshness {
 
     mutating func end() { lastResponse = nil }
 
-    /// The maximum round-trip time of a liveness check of the API. A slower response is ignored: this computer was
-    /// probably suspended meanwhile, so the response is outdated. The limit is high enough for a slow server.
+    /// The maximum round-trip time of a liveness check of the API. A slower response is ignored as outdated, because
+    /// the computer that runs Evenkeel was probably suspended during the request. The limit is high enough that a slow
+    /// API server does not reach it.
     private static let maxRoundTrip: Duration = .seconds(60)
 
     /// Records a response from the API.
     ///
     /// - Parameter sentAt: the time when the request was sent.
-    /// - Returns: true if the run has postponed a decision until this response arrives.
+    /// - Returns: true if the run was waiting for this response, because its view of the cluster was too old to make a
+    ///   decision.
     mutating func recordResponse(sentAt: Instant, receivedAt now: Instant) -> Bool {
         guard lastResponse != nil, now.since(sentAt) <= Self.maxRoundTrip else { return false }
         lastResponse = now

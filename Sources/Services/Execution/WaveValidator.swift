@@ -4,13 +4,15 @@ package import Rollout
 
 /// Decides whether a wave is safe to start on the live cluster.
 package protocol WaveValidator: Sendable {
+    /// Checks against the live cluster whether the wave is safe to start.
+    ///
     /// - Parameters:
     ///   - remaining: all nodes that still need maintenance, those of this wave first.
     ///   - settled: the nodes whose maintenance is complete.
     func validate(_ wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveValidationResult
 
-    /// Returns the nodes whose maintenance may start before their own wave, while other nodes are still in maintenance.
-    /// Used only with the pace `eager`. Empty if no node may start now.
+    /// Returns the nodes whose maintenance may start before their planned wave, while other nodes are still in
+    /// maintenance. Empty if no node may start now. Used only if the setting `policy.pace` is `eager`.
     func earlyStarts(for request: EarlyStartInput, in cluster: Cluster) -> [EarlyStart]
 
     /// Describes how the control plane's quorum would be at risk if this node went down now. Nil if the quorum would
@@ -23,7 +25,7 @@ extension WaveValidator {
     package func earlyStarts(for request: EarlyStartInput, in cluster: Cluster) -> [EarlyStart] { [] }
 }
 
-/// A node that may start before its wave, while other nodes are in maintenance.
+/// A node whose maintenance may start before its planned wave, while other nodes are still in maintenance.
 package struct EarlyStart: Hashable, Sendable {
     package var node: String
     /// The pods that fit on no other node, and stay Pending until their own node is back.
@@ -71,8 +73,8 @@ package struct EarlyStartInput: Hashable, Sendable {
 package enum WaveValidationResult: Hashable, Sendable {
     /// The wave is safe. The pods in `waiting` fit on no other node, and stay Pending until their own node is back.
     case safe(waiting: Set<PodID> = [])
-    /// The planned wave is no longer safe. The new waves in `by` are safe, and cover the remaining nodes.
+    /// The planned wave is no longer safe, so the remaining nodes were planned again. `by` holds the new waves.
     case replaced(reason: String, by: [PlannedWave])
-    /// No wave can be validated as safe now. `fix` is the plan's advice on how to remove the cause.
+    /// No wave is safe to start on the live cluster now. `fix` is advice for the user on how to remove the cause.
     case blocked(reason: String, fix: String? = nil)
 }

@@ -5,7 +5,7 @@ import SSH
 package struct ComponentConfigFiles: Hashable, Sendable {
     /// Arguments of the kubelet, from its command line or from a file such as `kubeadm-flags.env`.
     package struct KubeletArguments: Hashable, Sendable {
-        /// Nil if the arguments come from the running kubelet's command line.
+        /// The file that contains the arguments. Nil if the arguments come from the running kubelet's command line.
         package var file: String?
         package var arguments: [String]
     }
@@ -20,7 +20,8 @@ package struct ComponentConfigFiles: Hashable, Sendable {
     package var files: [ConfigFile] = []
     /// The cgroup version, 1 or 2. Nil if /sys/fs/cgroup is missing or has another file system type.
     package var cgroupVersion: Int?
-    /// True if the kubelet's range in /etc/subuid or /etc/subgid reaches the highest possible ID.
+    /// True if the ID range of the user `kubelet` in /etc/subuid or /etc/subgid reaches the highest possible ID,
+    /// 4294967295. The kubelet uses this range for the user namespaces of pods.
     package var subordinateIDsReachMax = false
 
     /// Parses the output of ``script``.
@@ -44,8 +45,9 @@ package struct ComponentConfigFiles: Hashable, Sendable {
         }
     }
 
-    /// The script that prints the kubelet's arguments, and the configuration files that the arguments of Kubernetes
-    /// components refer to. Possible secrets are removed before the output leaves the node.
+    /// The script that prints the kubelet's arguments on a node. The script also prints the configuration files that
+    /// are named in the arguments of Kubernetes components. Possible secrets are removed before the output leaves the
+    /// node.
     static let script = #"""
         export LC_ALL=C PATH="${PATH:-/usr/bin:/bin}:/usr/sbin:/sbin"
         tab=$(printf '\t')

@@ -8,18 +8,18 @@ import SSH
 actor JumpHostConnectionPool {
     private struct Entry {
         let connection: SSHConnection
-        /// The connections to the jump hosts that come earlier in the chain. These connections are closed after
-        /// `connection`.
+        /// The connections to the jump hosts through which this jump host is reached. These connections are closed
+        /// after `connection`.
         let earlierHops: [SSHConnection]
         var isOpening = false
-        /// True if this connection is blocked: an attempt to open a channel timed out or was cancelled, but has not
-        /// ended yet.
+        /// True if this connection cannot open a channel now. Evenkeel has given up an earlier attempt to open a
+        /// channel, but the jump host has not answered that attempt yet.
         var isStuck = false
         var uses = 0
     }
 
-    /// The maximum number of channels on one connection. Many channels are slow, because all channels of a connection
-    /// are scanned for every packet.
+    /// The maximum number of channels on one SSH connection. A connection with many channels is slow, because all its
+    /// channels are scanned for every packet.
     private static let maxUses = 64
 
     private nonisolated let jumps: [SSHNodeShell.Options.JumpHostOptions]
@@ -28,6 +28,8 @@ actor JumpHostConnectionPool {
     private var entries: [ObjectIdentifier: Entry] = [:]
     private var isClosed = false
 
+    /// Creates an empty pool for one chain of jump hosts.
+    ///
     /// - Parameter jumps: the jump hosts, first to last.
     init(_ jumps: [SSHNodeShell.Options.JumpHostOptions], _ options: SSHNodeShell.Options, on group: any EventLoopGroup)
     {

@@ -4,6 +4,8 @@ import SSH
 actor LocalFileCache {
     private var loadTasks: [String: Task<SSHLocalFile, any Error>] = [:]
 
+    /// Returns the size and digest of the local file, from the cache if possible.
+    ///
     /// - Throws: ``SSHError/fileUnreadable(path:reason:)``. A failure is not cached.
     func file(_ path: String) async throws -> SSHLocalFile {
         let task = loadTasks[path] ?? Task { try await SSHLocalFile.open(path) }

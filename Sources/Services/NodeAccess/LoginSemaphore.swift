@@ -14,6 +14,8 @@ final class LoginSemaphore: Sendable {
         state = Mutex(State(free: max(slots, 1)))
     }
 
+    /// Waits until another SSH login may start, and then runs `body`.
+    ///
     /// - Throws: the error of `body`, or `CancellationError` if the task is cancelled while it waits.
     nonisolated(nonsending) func withSlot<Value>(
         _ body: nonisolated(nonsending) () async throws -> Value

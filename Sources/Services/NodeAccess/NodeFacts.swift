@@ -26,13 +26,14 @@ package struct NodeFacts: Hashable, Sendable, Codable {
     package var uptimeSeconds = 0
     /// The `--version` output of installed programs, by program name: kubelet, containerd, k3s and others.
     package var versions: [String: String] = [:]
-    /// Sorted by path.
+    /// The node's file systems, sorted by mount point.
     package var disks: [Disk] = []
     /// How far the node's clock is ahead of the local clock, in milliseconds.
     package var clockSkewMilliseconds: Int64 = 0
     /// The possible error of the clock skew: half the round-trip time.
     package var clockUncertaintyMilliseconds: Int64 = 0
-    /// Sorted by path. Includes only readable certificates, and is empty if the node has no `openssl`.
+    /// The certificates on the node, sorted by path. Includes only readable certificates, and is empty if the node has
+    /// no `openssl`.
     package var certificates: [Certificate] = []
     /// True if installed updates require a reboot.
     package var rebootRequired = false
@@ -122,7 +123,8 @@ extension SSHNodeShell {
     ///
     /// - Throws: ``SSHError``, or `CancellationError`.
     package func facts(of node: NodeSSHTarget, timeout: Duration = .seconds(30)) async throws -> NodeFacts {
-        // Connect first, so that the login time does not add to the error of the clock skew.
+        // Connect before the measurement of the node's clock skew begins. Otherwise the time for the SSH login would
+        // make the measurement less exact.
         _ = try await connection(to: node)
         let sentAt = time.now
         let result = try await run("sh -s", standardInput: Array(NodeFacts.script.utf8), on: node, timeout: timeout)

@@ -35,7 +35,8 @@ package struct ParallelNodeRunner: Sendable {
     /// Runs `work` on every node, and returns the results in the order of the nodes. After a cancellation, the
     /// remaining results are `CancellationError`.
     ///
-    /// - Parameter onResult: called for each node as soon as it and all earlier nodes have finished.
+    /// - Parameter onResult: called with each result, in the order of the nodes. A result is passed on as soon as all
+    ///   earlier nodes have finished too.
     package func runOnEach<Value: Sendable>(
         onResult: @Sendable (PerNodeResult<Value>) -> Void = { _ in },
         _ work: @escaping @Sendable (SSHNodeShell, NodeSSHTarget) async throws -> Value

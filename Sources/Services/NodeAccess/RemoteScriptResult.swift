@@ -5,7 +5,8 @@ import SSH
 /// How a script on a node ended, as far as Evenkeel knows.
 enum RemoteScriptResult: Equatable {
     case exited(SSHExitStatus, elapsed: Duration)
-    /// The script had not ended after its timeout plus a margin.
+    /// The script had not ended when Evenkeel stopped waiting. Evenkeel waits a little longer than the script's
+    /// timeout.
     case timedOut
     /// The node did not run the script. The reason `.busy` means that another script was still running on the node when
     /// Evenkeel stopped waiting for it.
@@ -23,8 +24,9 @@ enum RemoteScriptResult: Equatable {
             case .timedOut: return Self.timeoutMessage(limit)
             }
         case .exited(.signal(let name), let elapsed):
-            // `timeout -k` sends KILL to its whole process group, including itself. So a script that has timed out can
-            // seem to be killed by a signal.
+            // Treat these signals as a timeout if the time limit has passed. At the timeout, `timeout -k` sends KILL to
+            // its whole process group, including itself. The result is then a signal, not the usual exit status of
+            // `timeout`.
             let isTimeout = ["TERM", "KILL"].contains(name) && elapsed >= limit
             return isTimeout ? Self.timeoutMessage(limit) : "killed by signal \(name)"
         case .timedOut: return Self.timeoutMessage(limit)

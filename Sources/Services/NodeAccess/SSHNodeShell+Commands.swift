@@ -5,15 +5,16 @@ package import SSH
 
 /// Runs single commands, outside of playbooks.
 extension SSHNodeShell {
-    /// Runs a command as the user who logs in, and closes the node's connection afterwards.
+    /// Runs a command as the login user, and closes the node's connection afterwards.
     ///
-    /// A command is never repeated: a connection that breaks before its end is an error.
+    /// The command is never repeated. If the connection breaks before the command has ended, this method throws an
+    /// error.
     ///
     /// - Parameters:
-    ///   - command: handed to the user's shell as it is.
-    ///   - purpose: What the debug log shows in place of the command, which can contain secrets.
-    ///   - standardInput: what it reads.
-    ///   - outputLimit: bytes kept of each of its streams.
+    ///   - command: passed unchanged to the user's shell.
+    ///   - purpose: the text that the debug log shows in place of the command, because the command can contain secrets.
+    ///   - standardInput: the input of the command.
+    ///   - outputLimit: how many bytes are kept of standard output, and how many of standard error.
     package func run(
         _ command: String,
         purpose: String = "run command",

@@ -3,8 +3,8 @@ package import Execution
 package import SSH
 
 extension SSHNodeShell {
-    /// Opens a local socket that leads to the node's Docker engine. Each connection runs `docker system dial-stdio`
-    /// there, with sudo if needed.
+    /// Opens a local socket that leads to the node's Docker engine. Each connection to the socket runs `docker system
+    /// dial-stdio` on the node, with sudo if needed.
     ///
     /// - Throws: ``SSHError``, or ``DockerAccessError``.
     package func forwardDockerSocket(of node: NodeSSHTarget) async throws -> SSHCommandForwarding {

@@ -53,7 +53,8 @@ extension SSHNodeShell {
     }
 
     private static let livenessTimeout: Duration = .seconds(10)
-    /// This timeout is long because the shell's startup files run first and may be slow.
+    /// The timeout for reading a file on a node. The timeout is long, because the startup files of the user's shell run
+    /// first and may be slow.
     private static let readTimeout: Duration = .seconds(60)
 
     private static let unreadableExitCode = 77

@@ -23,8 +23,8 @@ extension SSHNodeShell: ImagePuller {
         $tool pull "$IMAGE"
         """
 
-    /// Pulls an image. Does not take the lock that allows only one Evenkeel script on the node, so no playbook step has
-    /// to wait for a pull.
+    /// Pulls a container image on the node. Playbook scripts take a lock on the node, so that only one runs at a time.
+    /// The pull does not take this lock, so no playbook step has to wait for a pull.
     package func pull(_ image: String, on node: NodeSSHTarget) async throws -> ImagePullOutcome {
         let step = PlaybookStep(name: "pull", run: Self.pull, timeout: Self.pullTimeout)
         let text = try RemoteScriptRenderer.render(Self.pull, environment: ["IMAGE": image], timeout: Self.pullTimeout)

@@ -22,7 +22,7 @@ extension SSHNodeShell {
         /// The folder against which relative upload paths are resolved.
         package var uploadFolder = "."
         package var transfer: SSHTransferOptions
-        /// Values that no report may show.
+        /// Secret values that must be masked in all output and reports.
         package var secrets: [String]
         /// The maximum number of connections that are being set up at the same time.
         package var maxConcurrentLogins = 32
@@ -35,8 +35,9 @@ extension SSHNodeShell {
         package var clock: any Clock<Duration>
 
         /// The default reboot script, which uses `systemctl`. Since systemd 257, `systemctl` honors inhibitor locks
-        /// even for root, for example a package manager's lock (org.freedesktop.login1(5)). The `reboot` command
-        /// ignores these locks, so the script uses `reboot` only if systemd is not usable.
+        /// even for root (org.freedesktop.login1(5)). For example, a package manager takes such a lock to block reboots
+        /// while it works. The `reboot` command ignores these locks, so the script uses `reboot` only if systemd is not
+        /// usable.
         package static let defaultRebootScript = """
             export LC_ALL=C
             words=$(systemctl reboot 2>&1) && exit 0
@@ -116,7 +117,7 @@ extension SSHNodeShell {
             return ("sudo -S -p '' sh -c \(script)", sudoPassword + "\n")
         }
 
-        /// Values that no report may show, including the sudo password.
+        /// All secret values that must be masked in output and reports, including the sudo password.
         var allSecrets: [String] { secrets + (sudoPassword.map { [$0] } ?? []) }
     }
 }

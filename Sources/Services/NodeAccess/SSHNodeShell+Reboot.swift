@@ -6,7 +6,8 @@ import Support
 
 /// Reboots a node and waits for it.
 extension SSHNodeShell {
-    /// Reboots the node, unless it has rebooted since `work.bootID`, and waits until it is back.
+    /// Reboots the node, and waits until the node is back. Skips the reboot if the node's boot ID already differs from
+    /// `work.bootID`, because the node has then rebooted already.
     ///
     /// - Returns: the reason for a failure. Nil if the node is back.
     func reboot(
@@ -76,7 +77,9 @@ extension SSHNodeShell {
         }
     }
 
-    /// - Returns: nil if the node went down before it answered.
+    /// Runs the reboot command on the node.
+    ///
+    /// - Returns: how the command ended. Nil if the node went down before it answered.
     private func runRebootCommand(_ node: NodeSSHTarget, _ output: ScriptOutputTail) async throws -> SSHExitStatus? {
         let (command, input) = options.rebootCommand(user: node.ssh.user)
         do {
@@ -94,9 +97,9 @@ extension SSHNodeShell {
         }
     }
 
-    /// Polls the node until it reports an acceptable boot ID.
+    /// Polls the node until it reports a boot ID that meets the caller's condition.
     ///
-    /// - Returns: nil if the deadline passes first.
+    /// - Returns: that boot ID. Nil if the deadline passes first.
     private func waitForBootID(
         from node: NodeSSHTarget,
         until deadline: Instant,
@@ -119,7 +122,8 @@ extension SSHNodeShell {
         return current.isEmpty ? nil : current
     }
 
-    /// Reads the IDs that the kubelet reports as `bootID` and `machineID`, from the same files.
+    /// Reads the node's boot ID and machine ID over SSH. Uses the same files from which the kubelet fills `bootID` and
+    /// `machineID` in the Node status.
     package func identity(of node: NodeSSHTarget) async throws -> MachineIdentity {
         let files = [options.bootIDFile, Options.linuxMachineIDFile]
         let script = files.map { "cat \(RemoteScriptRenderer.quoted($0)) 2>/dev/null; echo" }.joined(separator: "; ")

@@ -29,7 +29,8 @@ extension SSHNodeShell.Options {
         /// The jump hosts, first to last.
         package var jumps: [JumpHostOptions]
         package var hostKeyAlias: String?
-        /// Set only if there are no jump hosts. Otherwise the first jump host's endpoint has the proxy command.
+        /// The node's SSH `ProxyCommand`. Set only if there are no jump hosts. With jump hosts, the proxy command is
+        /// stored in the endpoint of the first jump host.
         package var proxyCommand: String?
         package var bindAddress: String?
 

@@ -5,7 +5,7 @@ import SSH
 /// Finds scripts that are still running on a node, although the Evenkeel process or SSH connection that started them
 /// has ended.
 extension SSHNodeShell {
-    /// Finds the running script on a node, as ``NodeShell`` specifies.
+    /// Finds an Evenkeel script that is still executing on the node. See ``NodeShell`` for the parameters.
     ///
     /// - Throws: ``SSHError`` if the node cannot be reached.
     package func runningScript(

@@ -7,10 +7,11 @@ import Support
 
 /// Runs a playbook step on a node: check, upload, run, reboot, verify, and undo after a failure.
 extension SSHNodeShell {
-    /// Runs the step, as ``NodeShell`` specifies.
+    /// Runs a playbook step on the node. See ``NodeShell`` for the parameters.
     ///
-    /// The step's `check` script runs once, before the first attempt. After a reboot has begun, a retry repeats neither
-    /// the `run` script nor a completed reboot. The retry only waits for the node and runs `verify`.
+    /// The step's `check` script runs once, before the first attempt. If an attempt fails after its reboot has begun,
+    /// the retry does not repeat the `run` script or a completed reboot. The retry only waits for the node and runs the
+    /// `verify` script.
     ///
     /// - Throws: ``SSHError`` if the node cannot be reached or refuses commands, `CancellationError`, the errors of
     ///   `pass`, and `StepSupersededError`.
@@ -70,7 +71,7 @@ extension SSHNodeShell {
 
     /// Runs the playbook's `needed` script, which checks whether the node needs maintenance.
     ///
-    /// - Parameter takesLock: true to take the lock that allows only one Evenkeel script on the node; see
+    /// - Parameter takesLock: true to take the node's script lock, which allows only one Evenkeel script at a time; see
     ///   ``NodeStepContext/takesLock``.
     package func ask(
         needed script: String,
@@ -95,7 +96,8 @@ extension SSHNodeShell {
         .seconds(min(1 << min(attempt, 5), 30))
     }
 
-    /// Makes one attempt: upload, run, reboot and verify.
+    /// Makes one attempt at a playbook step: uploads its files, runs its script, reboots the node, and verifies the
+    /// result.
     ///
     /// - Returns: the reason for a failure. Nil on success.
     private func runAttempt(
@@ -109,8 +111,8 @@ extension SSHNodeShell {
         }
         if work.bootID == nil, let script = work.step.run {
             let end = try await execute(script, work, tail, by: stepGuard)
-            // The first attempt skips the script if the node has recorded that an earlier Evenkeel process ran it
-            // successfully. Later attempts must not use that record.
+            // The node records which scripts have succeeded, so that a resumed run can skip them. Only the first
+            // attempt may skip the script in this way. Setting `hasRun` makes later attempts run the script again.
             work.hasRun = true
             if let failure = end.failure(limit: work.step.timeout) {
                 guard case .connectionLost = end else { return failure }
@@ -168,9 +170,9 @@ extension SSHNodeShell {
         return end.failure(limit: work.step.timeout) == nil
     }
 
-    /// Finds out whether a script succeeded although its SSH connection was lost. Reads the result that the node has
-    /// recorded, then runs the step's `check` script. Returns nil if the script succeeded, and otherwise the reason for
-    /// the failure.
+    /// Finds out whether a script succeeded although its SSH connection was lost. Reads the exit result that the script
+    /// has saved on the node, then runs the step's `check` script. Returns nil if the script succeeded, and otherwise
+    /// the reason for the failure.
     private func failureUnlessDone(_ work: NodeStepContext, _ failure: String) async throws -> String? {
         do {
             if let ticket = work.ticket {
@@ -202,7 +204,8 @@ extension SSHNodeShell {
     }
 
     /// Runs a script, but first waits until any other Evenkeel script on the node has ended. The other script may be
-    /// left over from a crashed process or a lost connection. That script ends at its step's timeout at the latest.
+    /// left over from a crashed process or a lost connection. The waiting is limited, because the other script is
+    /// stopped at its own timeout.
     ///
     /// - Parameter pass: confirms before each attempt that the run may still change the node. Nil for a read-only
     ///   script.
@@ -288,13 +291,13 @@ struct NodeStepContext {
     var rebootTimeout: Duration
     /// The boot ID from before the step's reboot. Nil until the reboot has begun.
     var bootID: String?
-    /// The fencing token that identifies the run and the step. The node rejects the scripts of a run that has been
-    /// taken over.
+    /// The fencing token that tells the node which run and step a script belongs to. After another process has taken
+    /// the run over, the node rejects scripts with the old token.
     var ticket: ScriptFencingToken?
-    /// True if the script takes the lock that allows only one Evenkeel script on the node. False for the scripts of
-    /// `evenkeel plan`, so that they leave no lock file and never delay a run.
+    /// True if the script takes the node's script lock, which allows only one Evenkeel script at a time. False for the
+    /// scripts of `evenkeel plan`, so that they leave no lock file and never delay a run.
     var takesLock = true
-    /// True if exit code 1 means "no" instead of a failure.
+    /// True if the script answers a yes/no question, so that exit code 1 means "no" and is not a failure.
     var isYesNoScript = false
     /// True after this process has run the step's `run` script.
     var hasRun = false

@@ -5,6 +5,8 @@ import Support
 
 /// Uploads the files of a step to a node.
 extension SSHNodeShell {
+    /// Uploads all files of the playbook step to the node.
+    ///
     /// - Returns: the reason why a file could not be uploaded. Nil on success.
     func upload(_ work: NodeStepContext) async throws -> String? {
         do {
@@ -84,8 +86,9 @@ extension SSHNodeShell {
 
     private static let notStagedExitCode = 69
 
-    /// Copies the staged file next to the target and renames it atomically. Removes the staged file last, so the script
-    /// is safe to repeat.
+    /// The script that installs a file which was uploaded to the staging folder. The script copies the file into the
+    /// target's folder, and renames the copy atomically. The staged file is removed last, so the script is safe to
+    /// repeat.
     private static let installStagedScript = """
         holds() { test -f "$1" && test "$(sha256sum <"$1")" = "$DIGEST  -"; }
         if holds "$TARGET"; then
@@ -145,7 +148,8 @@ struct UploadError: Error, CustomStringConvertible {
 }
 
 extension NodeStepContext {
-    /// The step's uploads, without those whose file name is empty because an input has no value.
+    /// The files that the step uploads. A file name can come from a playbook input. If that input has no value, the
+    /// name is empty, and the upload is left out.
     var uploads: [PlaybookUpload] { step.uploads.filter { !$0.file.expanded(with: variables).isEmpty } }
 
     /// The path on the node at which an uploaded file is kept until a step installs it. The path is relative to the
@@ -164,7 +168,7 @@ extension NodeStepContext {
 }
 
 extension SSHError {
-    /// True if a file or its transfer failed while the connection is still good.
+    /// True if the error is about a file or its transfer, and the SSH connection itself still works.
     var isFileError: Bool {
         switch self {
         case .fileUnreadable, .transferFailed, .transferStalled: true

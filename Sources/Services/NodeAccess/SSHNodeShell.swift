@@ -11,12 +11,14 @@ package actor SSHNodeShell: NodeShell {
     private let group: any EventLoopGroup
     private let loginSemaphore: LoginSemaphore
     var connections: [NodeSSHTarget: SSHConnection] = [:]
-    /// Indexed by the chain of jump hosts.
+    /// The pools of connections to jump hosts: one pool for each chain of jump hosts.
     private var jumpPools: [[SSHEndpoint]: JumpHostConnectionPool] = [:]
     let files = LocalFileCache()
     private var isClosed = false
 
-    /// - Parameter time: measures the pauses between attempts and the wait for a reboot.
+    /// Creates the shell. Connections to nodes are opened later, when they are needed.
+    ///
+    /// - Parameter time: the clock for the pauses between attempts, and for the reboot timeout.
     package init(_ options: Options, time: any WallClock, on group: any EventLoopGroup) {
         self.options = options
         self.time = time
@@ -24,9 +26,10 @@ package actor SSHNodeShell: NodeShell {
         loginSemaphore = LoginSemaphore(slots: options.maxConcurrentLogins)
     }
 
-    /// Connects, logs in, and runs a command that does nothing.
+    /// Tests SSH access to the node: connects, logs in, and runs a command that does nothing.
     ///
-    /// - Throws: ``SSHError``; `.commandRefused` where the user's shell or a forced command lets nothing run.
+    /// - Throws: ``SSHError``. The error is `.commandRefused` if the user's shell or an SSH forced command does not
+    ///   allow commands.
     package func checkConnection(_ node: NodeSSHTarget) async throws {
         let result = try await reconnectingOnce(node) { connection in
             try await connection.execute("true", purpose: "check login", timeout: Self.shortCommandTimeout)

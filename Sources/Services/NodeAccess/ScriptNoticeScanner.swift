@@ -22,7 +22,8 @@ final class ScriptNoticeScanner: Sendable {
     private let state = Mutex(State())
 
     init(secrets: [String], notify: @escaping @Sendable (String) -> Void) {
-        // Mask each line of a multi-line secret separately, because a notice is only one line.
+        // Treat each line of a multi-line secret as a secret of its own. A notice is only one line, so it could contain
+        // one line of a secret but never the whole secret.
         mask = SecretRedactor(secrets.flatMap { $0.split(whereSeparator: \.isNewline).map(String.init) })
         self.notify = notify
     }
@@ -38,8 +39,8 @@ final class ScriptNoticeScanner: Sendable {
     func endScript() { for stream in 0...1 { append([UInt8(ascii: "\n")], to: stream) } }
 
     private func append(_ bytes: [UInt8], to stream: Int) {
-        // Keep more bytes of the line than `maxLength`, so that a secret is still recognized and masked if the cut goes
-        // through it.
+        // Keep more bytes of the line than `maxLength`. Otherwise a secret that crosses this limit would be cut in two,
+        // and its first part would not be masked.
         let capacity = Self.prefix.count + Self.maxLength + mask.maxSecretBytes + 1
         let notices = state.withLock { state in
             var notices: [String] = []
@@ -61,7 +62,8 @@ final class ScriptNoticeScanner: Sendable {
     private func notice(in line: [UInt8], seen: inout Set<String>) -> String? {
         guard line.starts(with: Self.prefix), seen.count <= Self.maxCount else { return nil }
         var end = min(line.count, Self.prefix.count + Self.maxLength)
-        // A cut must not fall between the bytes of one character.
+        // Move the end of the shortened line back to the start of a UTF-8 character, so that no character is cut in
+        // two.
         while end > Self.prefix.count, end < line.count, line[end] & 0xC0 == 0x80 { end -= 1 }
         let parts = mask.text(of: line, in: Self.prefix.count..<end).unicodeScalars
             .split { $0.properties.generalCategory == .control }.map { String(Substring($0)) }

@@ -31,8 +31,8 @@ final class ScriptOutputTail: Sendable {
         }
     }
 
-    /// Appends output. Keeps some more bytes than `limit`, so that a secret is still recognized and masked if the
-    /// truncation cuts through it.
+    /// Appends output. Keeps a few more bytes than `limit`. Without these bytes, a secret at the truncation point would
+    /// be cut in two, and its second part would not be masked.
     func append(_ bytes: [UInt8]) {
         let capacity = limit + mask.maxSecretBytes
         buffer.withLock { kept in

@@ -8,7 +8,8 @@ struct SecretRedactor: Sendable {
         maxSecretBytes = self.secrets.map(\.count).max() ?? 0
     }
 
-    /// The bytes in `range` as text. A secret is hidden even if only a part of it lies in the range.
+    /// Returns the bytes in `range` as text, with secrets masked. A secret is masked even if only a part of it lies in
+    /// the range.
     func text(of bytes: [UInt8], in range: Range<Int>) -> String {
         let isSecret = secretPositions(bytes)
         var shown: [UInt8] = []

@@ -42,7 +42,7 @@ package struct AgentCommandRunner: Sendable {
 
     private static var currentExecutable: String { Bundle.main.executablePath ?? CommandLine.arguments[0] }
 
-    /// True if the agent is running from this executable file, or will use the file when the agent next starts.
+    /// True if this file is the Evenkeel executable that the agent runs now, or will run after its next start.
     func isInUse(_ file: AgentOrderAttachment) -> Bool {
         selfUpdate.selectedDigest == file.sha256 || file.matchesFile(at: Self.currentExecutable)
     }
@@ -50,9 +50,9 @@ package struct AgentCommandRunner: Sendable {
     /// The path at which the executable with this digest is stored.
     func executablePath(of digest: String) -> String { selfUpdate.executablePath(of: digest) }
 
-    /// The signals that halt a run when the agent has to exit. SIGUSR1 comes first: the run finishes the nodes that are
-    /// in maintenance, and records that no user asked for the stop. If that takes too long, SIGINT makes the run stop
-    /// after its current playbook steps.
+    /// The signals that halt a run when the agent has to exit. The agent sends SIGUSR1 first. The run then finishes the
+    /// nodes that are in maintenance, and records that the stop did not come from a user. If that takes too long, the
+    /// agent sends SIGINT, and the run stops after its current playbook steps.
     private static let shutdownSequence: [TeardownStep] = [
         .send(signal: .userDefinedOne, allowedDurationToNextStep: .seconds(600)),
         .send(signal: .interrupt, allowedDurationToNextStep: .seconds(3600)),
@@ -66,14 +66,15 @@ package struct AgentCommandRunner: Sendable {
         var platform = PlatformOptions()
         platform.teardownSequence = Self.shutdownSequence
         if program != nil {
-            // The other executable has not been tested yet. Give it its own process group, so that all its child
-            // processes can be killed with it.
+            // `program` is another Evenkeel executable, which has not been tested yet. Give it its own process group,
+            // so that all its child processes can be killed with it.
             platform.processGroupID = 0
             platform.teardownSequence = [
                 .send(signal: .kill, toProcessGroup: true, allowedDurationToNextStep: .seconds(1))
             ]
         }
-        // Another program may be a release without the log options.
+        // Pass the debug log options only to the agent's own executable. Another Evenkeel executable may be a release
+        // that does not know these options.
         let logOptions = program == nil ? LogDestination.childArguments : []
         let result = try await Subprocess.run(
             .path(FilePath(program ?? Self.currentExecutable)),

@@ -17,7 +17,8 @@ struct AgentLock: ~Copyable {
         }
         descriptor = open("\(folder)/agent.lock", O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw UserError("\(folder): cannot be written: name another --state-dir") }
-        // All properties are set now, so `deinit` closes the file if an error is thrown.
+        // Take the lock. If this fails, the file is still closed: all properties are set by now, so Swift calls
+        // `deinit` after the throw.
         guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
             throw UserError("\(folder): another agent is at work here: end it first")
         }

@@ -12,44 +12,50 @@ package struct AgentOrder: Hashable, Sendable, Codable {
         case check
         /// Replaces the agent's executable with the one in the order.
         case renew
-        /// Sets up recurring maintenance, called a standing order. The agent runs it in each maintenance window, until
-        /// a later order replaces or revokes it.
+        /// Sets up recurring maintenance. The agent performs the maintenance in each maintenance window, until a later
+        /// order replaces or revokes this order. Such an order is also called a standing order.
         case maintain
         /// Ends the recurring maintenance that a `maintain` order has set up.
         case revoke
 
-        /// True for pause, abort and revoke. Such an order starts nothing, so it is executed even if it arrives late.
+        /// True for an order (signed instruction) to pause, abort or revoke. Such an order starts no work, so the agent
+        /// executes it even if it arrives late.
         package var isStopOrder: Bool { stopsRun || self == .revoke }
 
         var stopsRun: Bool { self == .pause || self == .abort }
 
-        /// True if the order starts work. An older pause or abort order does not apply to that work.
+        /// True if this order (signed instruction) starts work. A pause or abort order that was issued earlier does not
+        /// stop that work.
         var startsWork: Bool { [.run, .resume, .maintain].contains(self) }
     }
 
     package var apiVersion = "evenkeel/v1"
     package var kind = "Order"
-    /// The order's serial number, which increases with each order. A site never accepts the same number twice, except
-    /// for pause, abort and revoke orders.
+    /// The serial number of this order (signed instruction), which increases with each order. An agent never accepts
+    /// the same number twice, except for pause, abort and revoke orders.
     package var serial: Int
     package var action: Action
-    /// The ID of the target cluster. A site's reports show it as `identity`.
+    /// The ID of the cluster for which this order is meant. The reports of the cluster's agent show this ID as
+    /// `identity`.
     package var cluster: String
-    /// A site accepts the order only between `notBefore` and `notAfter`. Pause, abort and revoke orders do not expire.
+    /// The agent accepts this order (signed instruction) only between `notBefore` and `notAfter`. Pause, abort and
+    /// revoke orders do not expire.
     package var notBefore: Instant?
     package var notAfter: Instant
-    /// The text of the plan file, including its playbook. Only for `run`.
+    /// The text of the plan file, including its playbook. Set only if the action is `run`.
     package var plan: String?
-    /// The scheduled maintenances. Only for `maintain`.
+    /// The recurring maintenances to set up. Set only if the action is `maintain`.
     package var standing: RecurringAgentOrder?
     /// When the recurring maintenance of a `maintain` order ends. Nil if it never ends, and for other actions.
     package private(set) var until: Instant?
-    /// The files that the plan's playbook uploads or, for `renew`, the new executable. Nil if there are none.
+    /// The files that come with the order. For the action `run`, these are the files that the playbook uploads. For
+    /// `renew` (a self-update of the agent), this is the new executable. Nil if there are none.
     package var files: [AgentOrderAttachment]?
-    /// The Evenkeel executable that must execute the plan, in case the site does not have that version. Only for `run`.
+    /// The Evenkeel executable that must execute the plan. It is included in case the agent has another Evenkeel
+    /// version. Set only if the action is `run`.
     package var program: AgentOrderAttachment?
-    /// For a self-update: the seconds that the new executable has to send its first report. Otherwise the agent keeps
-    /// the old executable.
+    /// For a self-update of the agent: the time limit, in seconds, for the new executable to send its first report. If
+    /// no report is sent in time, the agent keeps the old executable.
     package var trialSeconds: Int?
     /// A free-text explanation for people.
     package var note: String?
@@ -86,7 +92,7 @@ package struct AgentOrder: Hashable, Sendable, Codable {
     }
 }
 
-/// The reason why a site rejects an order, in one line.
+/// The reason why the agent rejects an order (a signed instruction), in one line.
 package struct AgentOrderRejectedError: Error, Hashable, Sendable, CustomStringConvertible {
     package var description: String
     /// True if the same order may be accepted later.
@@ -96,6 +102,8 @@ package struct AgentOrderRejectedError: Error, Hashable, Sendable, CustomStringC
         (self.description, self.isTemporary) = (description, isTemporary)
     }
 
+    /// Creates the error for an order whose serial number was already used.
+    ///
     /// - Parameter last: the serial number of the last accepted order.
     init(usedSerial last: Int) {
         self.init("its serial number was used already: make the order again with `--serial \(last + 1)`")
@@ -103,13 +111,13 @@ package struct AgentOrderRejectedError: Error, Hashable, Sendable, CustomStringC
 }
 
 extension AgentOrder {
-    /// The state of a site against which an order is validated.
+    /// The facts about the agent and its cluster that are needed to validate an order (a signed instruction).
     package struct ValidationContext: Hashable, Sendable {
         /// The serial number of the last accepted order. 0 before the first.
         package var lastSerial: Int
         package var cluster: String
         package var now: Instant
-        /// The latest clock time that the site has seen.
+        /// The latest clock time that the agent has seen. Used to detect a clock that was set back.
         package var latestSeenTime: Instant
 
         package init(lastSerial: Int, cluster: String, now: Instant, latestSeenTime: Instant) {
@@ -122,12 +130,12 @@ extension AgentOrder {
     /// All files that come with the order.
     package var allFiles: [AgentOrderAttachment] { (files ?? []) + [program].compactMap { $0 } }
 
-    /// How far the site's clock may be behind the latest time that the agent has seen. Beyond this, the clock counts as
-    /// wrong.
+    /// How far the agent's clock may be behind the latest time that the agent has seen before. If the clock is further
+    /// behind, the agent treats the clock as wrong.
     private static let clockTolerance = Duration.seconds(300)
 
-    /// Checks that the site may accept the order. For pause, abort and revoke orders, the serial number is not checked
-    /// here: `AgentState.isPending` does that.
+    /// Checks that the agent may accept this order (signed instruction). For pause, abort and revoke orders, the serial
+    /// number is not checked here: `AgentState.isPending` does that.
     ///
     /// - Throws: `AgentOrderRejectedError`.
     package func validate(_ context: ValidationContext) throws(AgentOrderRejectedError) {

@@ -2,7 +2,7 @@ import Foundation
 import LibCrypto
 import Support
 
-/// A file that comes with an order, identified by its digest and size.
+/// A file that comes with an order (a signed instruction for the agent). The file is identified by its digest and size.
 package struct AgentOrderAttachment: Hashable, Sendable, Codable {
     /// The path as in the plan: absolute, or relative to the playbook's folder.
     package var path: String
@@ -14,11 +14,11 @@ package struct AgentOrderAttachment: Hashable, Sendable, Codable {
         (self.path, self.sha256, self.bytes) = (path, sha256, bytes)
     }
 
-    /// Reads and hashes the whole file.
+    /// Reads the whole file, and computes its digest and size.
     ///
     /// - Parameters:
     ///   - path: the path as in the plan.
-    ///   - localPath: the path on this machine.
+    ///   - localPath: the path on the computer that runs this command.
     package init(path: String, at localPath: String) throws {
         guard let input = FileHandle(forReadingAtPath: localPath) else {
             throw UserError("\(localPath): cannot be read: the order needs it")

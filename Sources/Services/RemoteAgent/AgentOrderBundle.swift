@@ -2,7 +2,8 @@ package import Foundation
 import LibCrypto
 import Support
 
-/// An order and its files in one tar archive: first `order`, then `files/DIGEST` for each file.
+/// A tar archive with an order (a signed instruction for the agent) and the files that come with the order. The first
+/// entry is `order`, followed by `files/DIGEST` for each file.
 ///
 /// Links, folders and other entry names are ignored, so an archive cannot write to other paths.
 package struct AgentOrderBundle: Sendable {
@@ -17,10 +18,10 @@ package struct AgentOrderBundle: Sendable {
 
     // MARK: Writing
 
-    /// Writes an order and its files into the archive.
+    /// Writes an order (a signed instruction for the agent) and its files into the archive.
     ///
     /// - Parameter places: the local path of each file.
-    /// - Throws: `UserError` if a file differs from the one that was signed.
+    /// - Throws: `UserError` if a file has changed since the order was signed.
     package func write(_ order: Data, _ localPaths: [(file: AgentOrderAttachment, place: String)]) throws {
         let unwritable = UserError("\(path): cannot be written: name another --file")
         guard let localPath = UserOutputFile(path).resolvedPath else { throw unwritable }
@@ -49,7 +50,7 @@ package struct AgentOrderBundle: Sendable {
 
     // MARK: Reading
 
-    /// Reads only the order from the archive, without checking the files.
+    /// Reads only the order (the signed instruction for the agent) from the archive, without checking the other files.
     func orderText() throws(AgentOrderRejectedError) -> Data {
         guard let input = FileHandle(forReadingAtPath: path) else { throw AgentOrderRejectedError("cannot be read") }
         defer { tryOrLog { try input.close() } }
@@ -110,6 +111,8 @@ package struct AgentOrderBundle: Sendable {
         AgentOrderRejectedError("its file \(file.path) is not the one that was signed", isTemporary: true)
     }
 
+    /// Copies one file from `input` to `output`, and computes its digest during the copy.
+    ///
     /// - Returns: true if the copied data has the expected size and digest.
     private func copy(_ file: AgentOrderAttachment, from input: FileHandle, to output: FileHandle) throws -> Bool {
         var hash = SHA256()

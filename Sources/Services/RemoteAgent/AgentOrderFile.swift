@@ -1,7 +1,7 @@
 import Foundation
 import Support
 
-/// A file that contains an order.
+/// A file that contains an order: a signed instruction for `evenkeel agent`.
 package struct AgentOrderFile {
     private let path: String
     /// The file's content, with its signatures.
@@ -10,6 +10,8 @@ package struct AgentOrderFile {
     /// The maximum size of an order file. Larger files are ignored.
     static let maxBytes = 256 << 20
 
+    /// Reads an order (a signed instruction for the agent) from a file.
+    ///
     /// - Throws: `UserError` if the file does not exist or is not an order.
     package init(_ path: String) throws {
         guard let data = FileManager.default.contents(atPath: path) else {

@@ -3,8 +3,8 @@ import Subprocess
 import Support
 import SystemPackage
 
-/// Signs and verifies orders and reports with SSH signatures (`ssh-keygen -Y`), so that existing SSH keys and tools can
-/// be used.
+/// Signs and verifies orders (instructions for `evenkeel agent`) and the agent's reports. Uses SSH signatures
+/// (`ssh-keygen -Y`), so that existing SSH keys and tools can be used.
 package enum AgentOrderSignatures {
     /// The SSH signature namespace: one for orders and one for reports. So a signature on a report cannot be used for
     /// an order, or the reverse.
@@ -15,6 +15,8 @@ package enum AgentOrderSignatures {
 
     private static let maxOutputBytes = 1 << 20
 
+    /// Signs the document with `ssh-keygen`, and returns the document with the added signature.
+    ///
     /// - Parameter key: the path of a private key, or of a public key whose private key an SSH agent holds.
     package static func sign(
         _ text: SignedDocument,
@@ -58,9 +60,9 @@ package enum AgentOrderSignatures {
             "; signed with \(keys.joined(separator: ", ")), which is not among those who may sign, or for another text"
     }
 
-    /// A hint for the error message when an order has too few signatures. All people who match one pattern in
-    /// `allowed_signers`, such as `*@example.com`, count as one signer. The reason is that `ssh-keygen` reports only
-    /// the pattern.
+    /// A hint for the error message when an order (an instruction for the agent) has too few signatures. All people who
+    /// match one pattern in `allowed_signers`, such as `*@example.com`, count as one signer. The reason is that
+    /// `ssh-keygen` reports only the pattern.
     package static func patternSignerHint(about signers: [String]) -> String {
         guard let pattern = signers.first(where: { $0.contains("*") || $0.contains("?") }) else { return "" }
         return "; \(pattern) counts as one person: list each by name among those who may sign"

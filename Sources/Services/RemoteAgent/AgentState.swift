@@ -2,18 +2,18 @@ import ClusterModel
 import Foundation
 import Support
 
-/// The agent's persistent state. It is saved before each action.
+/// The persistent state of `evenkeel agent`. The agent saves this state before each action.
 ///
-/// Another Evenkeel version may read it after a self-update. So new fields must be optional, and no field may change
-/// its meaning.
+/// After the agent has updated itself, another Evenkeel version may read the state. So new fields must be optional, and
+/// no field may change its meaning.
 struct AgentState: Codable {
     /// An order (a signed instruction for the agent) that the agent has accepted and not yet finished.
     struct ActiveAgentOrder: Codable {
         /// The name of the order's file.
         var name: String
         var order: AgentOrder
-        /// Which run was the last one before this order started. A later difference shows that the order has started or
-        /// resumed a run.
+        /// The last run at the time when the agent began to execute this order. The agent later compares this value
+        /// with the current last run. A difference shows that the order has started or resumed a run.
         var runBefore: LastRunMarker?
         /// True if the run halted only because the agent had to exit. Only older Evenkeel versions set this field.
         var isInterrupted: Bool?
@@ -25,43 +25,46 @@ struct AgentState: Codable {
         }
     }
 
-    /// True until the agent has fetched orders for the first time.
+    /// True until the agent has fetched orders (its signed instructions) for the first time.
     var isNew: Bool?
-    /// The serial number of the last accepted order.
+    /// The serial number of the last order (signed instruction) that the agent has accepted.
     var serial = 0
     /// The digest of the signed text of the last accepted order.
     var lastOrderDigest: String?
-    /// The serial number of the last accepted `run`, `resume` or `maintain` order. An older pause or abort order is
-    /// ignored.
+    /// The serial number of the last accepted order (signed instruction) that starts work: `run`, `resume` or
+    /// `maintain`. A pause or abort order with a lower serial number is ignored.
     var lastStartSerial: Int?
-    /// The digests of the signed texts of all accepted pause, abort and revoke orders.
+    /// The digests of all accepted orders (signed instructions) that stop work: pause, abort and revoke. The agent uses
+    /// the digests to execute each such order only once.
     var stopOrderDigests: Set<String>?
-    /// The last revocation of a standing order (a signed order for recurring maintenance). Cleared when the agent
-    /// accepts a new standing order.
+    /// The last cancellation of recurring maintenance by a signed `revoke` order. Cleared when the agent accepts a new
+    /// order for recurring maintenance.
     var revocation: SiteReport.AgentOrderRevocation?
     /// The number of the last report.
     var reportNumber = 0
     /// The digests of the last report's content.
     var lastReportDigests: LastReportHashes?
-    /// What the agent knew about its cluster at the last poll for orders.
+    /// What the agent knew about its cluster when it last polled for orders (its signed instructions).
     var cluster: AgentClusterInfo?
-    /// The reason why the scheduled maintenance failed at the last poll.
+    /// The reason why the scheduled maintenance failed in the agent's last polling cycle.
     var maintenanceFailure: String?
     /// The latest clock time that the agent has seen. The agent compares it with the current time to detect a clock
     /// that was set back.
     var latestSeenTime = Instant(milliseconds: 0)
-    /// The digests of orders that were rejected permanently.
+    /// The digests of orders (signed instructions) that the agent has rejected permanently.
     var rejectedDigests: Set<String> = []
     var work: ActiveAgentOrder?
-    /// The orders that were rejected or have failed since the last report.
+    /// The orders (signed instructions) that were rejected or have failed since the agent's last report.
     var failures: [SiteReport.AgentOrderFailure]?
-    /// The findings of `evenkeel doctor`, if an order requested them since the last report.
+    /// The findings of `evenkeel doctor`, if an order (a signed instruction) has requested them since the agent's last
+    /// report.
     var findings: [String]?
-    /// Orders that need more signatures.
+    /// The orders (instructions for the agent) that cannot be executed yet, because they have too few signatures.
     var unsigned: [SiteReport.AgentOrderFailure]?
-    /// The reason why the orders could not be fetched at the last poll.
+    /// The reason why the agent could not fetch its orders (signed instructions) at the last poll.
     var fetchError: String?
-    /// True if the next report must include a snapshot, for example because a run could not start.
+    /// True if the agent's next report must include a snapshot of the cluster, for example because a run could not
+    /// start.
     var needsSnapshot: Bool?
     /// The last halted run for which the agent has tried to take a cluster snapshot.
     var lastSnapshotRun: LastRunMarker?
@@ -117,14 +120,15 @@ struct AgentState: Codable {
 
 extension AgentState {
     /// True if `order` has the same serial number as the last accepted order, but different content. This happens when
-    /// two people create an order at the same time.
+    /// two people each create an order (a signed instruction) at the same time.
     func hasSerialConflict(_ order: AgentOrder, _ text: SignedDocument) -> Bool {
         guard let lastOrderDigest, order.serial == serial else { return false }
         return lastOrderDigest != text.digest
     }
 
-    /// True if a stop order (pause, abort or revoke) still has to be executed. Each stop order is executed once, even
-    /// if another order has used its serial number. It never stops work that a newer order has started.
+    /// True if an order (signed instruction) to pause, abort or revoke still has to be executed. Each such order is
+    /// executed once, even if another order has the same serial number. Such an order never stops work that a newer
+    /// order has started.
     ///
     /// - Parameter standing: the serial number of the active order for recurring maintenance. Nil if there is none.
     func isPending(stop order: AgentOrder, _ text: SignedDocument, standing: Int?) -> Bool {
@@ -133,7 +137,8 @@ extension AgentState {
         return (order.action == .revoke ? standing : lastStartSerial).map { order.serial >= $0 } ?? false
     }
 
-    /// Marks the order as used, so that it cannot be replayed.
+    /// Records that the agent has accepted this order (signed instruction), so that the same order is not executed
+    /// again.
     mutating func markAccepted(_ order: AgentOrder, _ text: SignedDocument) {
         if order.serial > serial { (serial, lastOrderDigest) = (order.serial, text.digest) }
         if order.action.startsWork { lastStartSerial = order.serial }

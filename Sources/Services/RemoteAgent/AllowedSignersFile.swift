@@ -12,6 +12,8 @@ struct AllowedSignersFile {
 
     private var signers: [[UInt8]: Signer] = [:]
 
+    /// Parses the text of an `allowed_signers` file.
+    ///
     /// - Returns: nil if the file has more than plain Ed25519 keys and namespaces, for example patterns or dates.
     init?(_ text: String) {
         for line in text.split(whereSeparator: \.isNewline) {
@@ -42,7 +44,7 @@ struct AllowedSignersFile {
         return list.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
     }
 
-    /// The name of the key's owner. Nil if the key is unknown, or may not sign for this purpose.
+    /// The name of the key's owner. Nil if the key is unknown, or may not sign in the signature namespace `purpose`.
     func name(of key: [UInt8], for purpose: String) -> String? {
         guard let signer = signers[key], signer.purposes?.contains(purpose) != false else { return nil }
         return signer.name

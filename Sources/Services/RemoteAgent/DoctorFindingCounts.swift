@@ -1,8 +1,8 @@
 import Foundation
 import Support
 
-/// Counts the findings of `evenkeel doctor --output json`. Only counts are reported, because the messages contain names
-/// that must stay at the site.
+/// Counts the findings of `evenkeel doctor --output json`. The agent's report leaves the cluster's site, so it includes
+/// only the counts. The messages of the findings contain names that must not leave the site.
 struct DoctorFindingCounts {
     /// Lines such as `2 warnings: unhealthy-pod`, the most severe first.
     let lines: [String]

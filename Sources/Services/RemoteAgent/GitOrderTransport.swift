@@ -4,12 +4,12 @@ import Subprocess
 import Support
 import SystemPackage
 
-/// Fetches orders from a Git repository and pushes reports to it. Reads Git objects directly, so nothing is checked out
-/// and no hook runs.
+/// Fetches orders (signed instructions for the agent) from a Git repository, and pushes the agent's reports to the
+/// repository. Reads Git objects directly, so nothing is checked out and no Git hook runs.
 struct GitOrderTransport: OrderTransport {
     let url: String
     let branch: String
-    /// The branch for reports; nil for none.
+    /// The Git branch to which the agent pushes its reports. Nil if no reports are pushed.
     let reports: String?
     /// The folder of the agent's own bare repository.
     let folder: String
@@ -23,7 +23,8 @@ struct GitOrderTransport: OrderTransport {
 
     func orders() async throws -> [UnverifiedAgentOrder] {
         try await prepare()
-        // The Git branch for orders does not exist until the first order is pushed.
+        // A missing branch is not an error. The Git branch for orders (the agent's signed instructions) is created only
+        // when the first order is pushed.
         if try await gitLine(["ls-remote", "--heads", remote.url, "refs/heads/\(branch)"]).isEmpty { return [] }
         // The refspec has no `+`, so Git refuses a branch whose history was rewritten.
         do {
@@ -83,7 +84,7 @@ struct GitOrderTransport: OrderTransport {
     func deliver(_ data: Data, as path: String) async throws {
         guard let reports else { return }
         try await prepare()
-        // Retry, because another site may push between the fetch and the push.
+        // Retry, because the agent of another cluster may push to the same branch between this agent's fetch and push.
         for attempt in 1...3 {
             let head = "refs/heads/\(reports)"
             await tryOrLog { try await git(["fetch", "--quiet", "--no-tags", remote.url, "+\(head):\(head)"]) }

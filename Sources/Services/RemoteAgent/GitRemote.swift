@@ -21,12 +21,12 @@ struct GitRemote {
         if var parts = URLComponents(string: rawURL), ["http", "https"].contains(parts.scheme), let user = parts.user {
             variables = ["EVENKEEL_USER": user, "EVENKEEL_PASSWORD": parts.password ?? ""]
             if parts.password == nil {
-                // The URL has a user name but no password. Either the name is an access token, or a credential helper
-                // in the user's Git configuration has the password. Git tries those helpers before Evenkeel's own
-                // helper.
+                // The URL has a user name but no password. The name may itself be an access token. Otherwise, a
+                // credential helper in the user's Git configuration may have the password. Both cases work, because Git
+                // tries the user's helpers before Evenkeel's own helper.
                 variables.merge(Self.setting("credential.username", user)) { $1 }
             } else {
-                // An empty value disables the helpers that are configured on this machine.
+                // An empty value disables the Git credential helpers that are configured on this computer.
                 settings.append("credential.helper=")
             }
             settings.append("credential.helper=\(Self.credentialHelper)")

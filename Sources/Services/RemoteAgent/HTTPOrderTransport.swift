@@ -4,14 +4,16 @@ import HTTP
 import Monitoring
 import Support
 
-/// Fetches signed orders from a folder on a web server, and uploads reports with PUT. The file `orders.txt` in that
-/// folder lists one file on each line: an order, or a bundle (an archive with an order and its files).
+/// Fetches orders (signed instructions for the agent) from a folder on a web server, and uploads the agent's reports
+/// with PUT. The file `orders.txt` in that folder lists one file name on each line. Each listed file is an order, or a
+/// bundle (an archive with an order and its files).
 struct HTTPOrderTransport: OrderTransport {
     /// The URL of the folder, with a trailing slash.
     let url: String
     /// The URL for reports, with a trailing slash. Nil for no reports.
     let reports: String?
-    /// The local folder for partly downloaded bundles and cached orders.
+    /// The local folder for cached orders (signed instructions), and for partly downloaded bundles (archives with an
+    /// order and its files).
     let folder: String
     let client: HTTPClient
 
@@ -49,7 +51,8 @@ struct HTTPOrderTransport: OrderTransport {
             }
     }
 
-    /// Fetches an order. Uses its ETag to download it again only if it has changed.
+    /// Fetches an order (a signed instruction) and caches it. Uses the HTTP ETag to download the order again only if it
+    /// has changed.
     private func fetchCached(_ name: String) async throws -> Data {
         let (file, tagFile) = ("\(folder)/\(name)", "\(folder)/\(name).tag")
         let cached = FileManager.default.contents(atPath: file)
@@ -100,7 +103,8 @@ struct HTTPOrderTransport: OrderTransport {
 
     // MARK: Bundles
 
-    /// Reads the order at the start of a bundle, without downloading the rest. Nil if the file is not a bundle.
+    /// Reads the order (a signed instruction) at the start of a bundle, without downloading the rest. A bundle is a tar
+    /// archive with an order and its files. Nil if the file is not a bundle.
     private func orderText(of name: String) async throws -> Data? {
         try await withUserErrors(url + name) {
             try await client.stream(HTTPRequest(.GET, url + name, timeout: Self.requestTimeout)) { head, body in
@@ -120,7 +124,8 @@ struct HTTPOrderTransport: OrderTransport {
         }
     }
 
-    /// The maximum size of a bundle that contains this order.
+    /// The maximum size of the bundle: the tar archive that contains this order (a signed instruction) and the files
+    /// that the order lists.
     private func maxBundleBytes(of text: Data) throws -> Int {
         let files = try SignedDocument(fileContents: text).read(AgentOrder.self).allFiles
         // In a tar archive, each file also needs a header and padding. Some tar programs also end the archive with 10
@@ -128,7 +133,7 @@ struct HTTPOrderTransport: OrderTransport {
         return files.reduce(text.count + (32 << 10)) { $0 + $1.bytes + 2 * TarHeader.size }
     }
 
-    /// Downloads a bundle. Resumes an interrupted download.
+    /// Downloads a bundle (a tar archive with a signed order and its files). Resumes an interrupted download.
     private func download(_ name: String, size: Int) async throws -> AgentOrderBundle {
         let path = "\(folder)/\(name)"
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
@@ -142,7 +147,8 @@ struct HTTPOrderTransport: OrderTransport {
         let request = HTTPRequest(.GET, url + name, headers: range, timeout: Self.bundleTimeout)
         try await withUserErrors(url + name) {
             try await client.stream(request) { head, body in
-                // Status 416 means that the file is already complete.
+                // HTTP status 416 (Range Not Satisfiable) means that no bytes are left to download, so the local file
+                // is already complete.
                 if head.status == 416 { return }
                 guard [200, 206].contains(head.status) else { throw statusError(name, head.status) }
                 if head.status == 200 {

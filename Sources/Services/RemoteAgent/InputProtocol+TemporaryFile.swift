@@ -7,7 +7,7 @@ extension InputProtocol where Self == FileDescriptorInput {
     /// Provides a child process's standard input from an unnamed temporary file.
     ///
     /// A pipe is not safe here. If the child exits before it has read the whole pipe, the Subprocess library ends the
-    /// Evenkeel process. A child does exit early when a run is stopped.
+    /// Evenkeel process. Such an early exit really happens, for example when a run is stopped.
     static func file(of data: Data) throws -> Self {
         let path = FileManager.default.temporaryDirectory.appending(path: "evenkeel-\(UUID().uuidString)").path
         let file = try FileDescriptor.open(

@@ -1,10 +1,11 @@
 import ClusterModel
 
-/// Digests of the agent's last report. The agent compares them with those of the next report, to decide whether that
-/// report needs a new file.
+/// Digests of the agent's last report. The agent compares them with the digests of its next report. The comparison
+/// decides whether the next report is skipped, overwrites the last report's file, or gets a new file.
 struct LastReportHashes: Codable {
-    /// The digest of the parts that must not be overwritten by a later report: the order, the run, and one-time
-    /// messages.
+    /// The digest of the report's parts that must not get lost: the serial number of the last order (signed
+    /// instruction), the run's ID, and one-time messages. If this digest changes, the next report gets a new file
+    /// instead of overwriting the last one.
     var historyDigest: String
     /// The digest of the whole report, except its number, its time and the availability figures, which always change.
     var contentDigest: String

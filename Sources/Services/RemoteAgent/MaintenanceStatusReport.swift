@@ -1,10 +1,10 @@
 package import ClusterModel
 import Execution
 
-/// The status of a site's scheduled maintenance, for the report that leaves the site. Names of nodes and workloads may
-/// appear only in the texts that give a reason.
+/// The status of the scheduled maintenance, for the report that `evenkeel agent` sends out of the cluster's site. Names
+/// of nodes and workloads may appear only in the fields that give a reason.
 package struct MaintenanceStatusReport: Hashable, Sendable, Codable {
-    /// The status of one of the scheduled maintenances that a signed order has set up at the site.
+    /// The status of one scheduled maintenance that an order (a signed instruction for the agent) has set up.
     package struct Entry: Hashable, Sendable, Codable {
         package var name: String
         /// The result of the last maintenance window, as in `evenkeel status --output json`. Nil before the first
@@ -33,16 +33,16 @@ package struct MaintenanceStatusReport: Hashable, Sendable, Codable {
     }
 
     package var entries: [Entry] = []
-    /// The number of notifications that are not yet delivered to a hook (a webhook or command). The report has only the
-    /// number, and the texts stay at the site.
+    /// The number of notifications that are not yet delivered to a hook (a webhook or command). The agent's report has
+    /// only this number, because the texts of the notifications must not leave the cluster's site.
     package var undeliveredNotices = 0
     /// The reason why the scheduler could not do all the maintenance that was due at its last check.
     package var failure: String?
 }
 
 extension MaintenanceStatusReport {
-    /// Builds the report from the scheduler's record. Omits maintenances that were removed or revoked: they never run
-    /// again, so their last result would stay in the report forever.
+    /// Builds the report from the saved state of the maintenance scheduler. Omits scheduled maintenances that were
+    /// removed or revoked. They never run again, so their last result would otherwise stay in the report forever.
     init(_ record: MaintenanceRecord) {
         entries = (record.accountedUntil ?? [:]).keys.sorted().map { Entry($0, in: record) }
         undeliveredNotices = record.notices?.count ?? 0

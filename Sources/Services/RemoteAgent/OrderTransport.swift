@@ -3,7 +3,7 @@ import Foundation
 import HTTP
 import Support
 
-/// A fetched order whose signatures are not yet verified.
+/// An order (a signed instruction for the agent) that was fetched, but whose signatures are not yet verified.
 struct UnverifiedAgentOrder: Sendable {
     /// The name of the order's file.
     var name: String
@@ -13,21 +13,27 @@ struct UnverifiedAgentOrder: Sendable {
     var bundle: IncomingAgentOrderBundle?
 }
 
-/// The files of an order. They are fetched only after the order is verified.
+/// The files that come with an order (a signed instruction for the agent). The files are fetched only after the order
+/// is verified.
 struct IncomingAgentOrderBundle: Sendable {
     var fetch: @Sendable () async throws -> AgentOrderBundle
 }
 
-/// Fetches orders and delivers reports. All connections are outbound from the site.
+/// Fetches orders (signed instructions) for the agent, and delivers the agent's reports. The agent opens all
+/// connections itself, and accepts none from outside.
 protocol OrderTransport: Sendable {
-    /// Fetches all orders that the source has.
+    /// Fetches all orders (signed instructions) from the configured source, such as a Git repository or a folder.
     func orders() async throws -> [UnverifiedAgentOrder]
-    /// Delivers a file to the destination for reports. `path` starts with the site's folder.
+    /// Delivers a file to the destination for the agent's reports. `path` starts with the name of the folder that holds
+    /// this agent's reports.
     func deliver(_ data: Data, as path: String) async throws
 }
 
-/// Chooses the transport that matches `orders.from`.
+/// Chooses how the agent fetches its orders (signed instructions): with Git, over HTTP or from a folder. The choice
+/// depends on the setting `orders.from`.
 enum OrderTransportFactory {
+    /// Creates the transport that fetches orders (signed instructions) from the address or folder `from`.
+    ///
     /// - Parameters:
     ///   - folder: the folder for the agent's local copies.
     ///   - authorities: a file with additional CA certificates. Nil for none.
@@ -61,7 +67,8 @@ enum OrderTransportFactory {
     }
 }
 
-/// Exchanges orders and reports through a folder, such as a network share or a USB drive.
+/// Exchanges orders (signed instructions for the agent) and reports through a folder, such as a network share or a USB
+/// drive.
 struct FolderOrderTransport: OrderTransport {
     let from: String
     let reports: String?
@@ -69,7 +76,7 @@ struct FolderOrderTransport: OrderTransport {
     func orders() async throws -> [UnverifiedAgentOrder] {
         let folder = URL(fileURLWithPath: from)
         let keys: [URLResourceKey] = [.isRegularFileKey, .fileSizeKey]
-        // A missing folder, such as an unplugged USB drive, has no orders.
+        // A missing folder is treated as empty, not as an error. For example, a USB drive may be unplugged.
         let files =
             tryOrLog { try FileManager.default.contentsOfDirectory(at: folder, includingPropertiesForKeys: keys) } ?? []
         return files.sorted { $0.path < $1.path }.compactMap { file in
@@ -91,7 +98,8 @@ struct FolderOrderTransport: OrderTransport {
             return UnverifiedAgentOrder(name: file.lastPathComponent, text: data)
         case "bundle":
             let bundle = AgentOrderBundle(path: file.path)
-            // Skip a bundle that is still being copied. The next poll reads it again.
+            // Skip a bundle (an archive with an order and its files) that cannot be read yet, because it is still being
+            // copied. The next poll reads the bundle again.
             guard let text = tryOrLog({ try bundle.orderText() }) else { return nil }
             return UnverifiedAgentOrder(
                 name: file.lastPathComponent,

@@ -11,8 +11,10 @@ package struct PlaybookFilesToUpload: Sendable {
     /// The playbook's folder.
     package let folder: String
 
+    /// Collects the paths of the files that the plan's playbook uploads.
+    ///
     /// - Parameter folder: the folder against which relative paths are resolved.
-    /// - Throws: `UserError` for a file name that depends on a value known only at the site.
+    /// - Throws: `UserError` if a file name depends on a value that is known only when the plan runs, such as `RUN_ID`.
     package init(of plan: Plan, in folder: String) throws {
         self.folder = folder
         guard let attached = plan.playbook else {
@@ -46,15 +48,15 @@ package struct PlaybookFilesToUpload: Sendable {
         paths = found.subtracting([""]).sorted()
     }
 
-    /// The path of a file on this machine.
+    /// Returns the path of an upload file on the local computer.
     package func localPath(of path: String) -> String { Self.localPath(of: path, from: folder) }
 
     private static func localPath(of path: String, from folder: String) -> String {
         path.hasPrefix("/") ? path : "\(folder)/\(path)"
     }
 
-    /// Lists the files of a local folder. If the folder does not exist on this computer, returns just `path`, because
-    /// the folder may exist only at the remote site.
+    /// Lists the files of a local folder. If the folder does not exist on this computer, returns just `path`. The
+    /// folder may exist only on the remote computer that will execute the plan.
     private static func files(inFolder path: String, from folder: String) throws -> [String] {
         let resolved = localPath(of: path, from: folder)
         guard !path.isEmpty, LocalFolder.exists(at: resolved) else { return [path] }
@@ -78,7 +80,8 @@ extension EmbeddedPlaybook {
         return moved
     }
 
-    /// The path at which ``moved(to:)`` expects a file.
+    /// Returns the path of an upload file after it was unpacked in `folder`. ``moved(to:)`` writes the same path into
+    /// the playbook.
     static func unpackedPath(of path: String, in folder: String) -> String {
         path.hasPrefix("/") ? "\(folder)/root\(path)" : "\(folder)/\(path)"
     }

@@ -3,7 +3,7 @@ import LibCrypto
 
 /// A signature of `ssh-keygen -Y sign`, as OpenSSH's PROTOCOL.sshsig describes it, by an Ed25519 key.
 struct SSHSignature {
-    /// The signer's public key in SSH wire format, for the search in `allowed_signers`.
+    /// The signer's public key in SSH wire format. Used to look up the signer in the `allowed_signers` file.
     let signer: [UInt8]
     private let key: Ed25519PublicKey
     private let namespace: [UInt8]
@@ -13,7 +13,8 @@ struct SSHSignature {
     private static let magic = Array("SSHSIG".utf8)
     private static let algorithm = Array("ssh-ed25519".utf8)
 
-    /// - Returns: nil for a malformed signature, or one with another key type.
+    /// Parses a signature from its ASCII-armored text. Returns nil if the signature is malformed, or its key is not an
+    /// Ed25519 key.
     init?(armour: String) {
         let lines = armour.split(whereSeparator: \.isNewline).filter { !$0.hasPrefix("-----") }
         guard let data = Data(base64Encoded: lines.joined()) else { return nil }
@@ -41,7 +42,8 @@ struct SSHSignature {
         return "SHA256:\(digest.prefix { $0 != "=" })"
     }
 
-    /// True if the signature is valid for this message and this namespace.
+    /// True if the signature is valid for `message`, and was made for `purpose`. OpenSSH calls the purpose of a
+    /// signature its "namespace".
     func isValid(for message: Data, as purpose: String) -> Bool {
         let digest: [UInt8]
         switch String(decoding: hash, as: UTF8.self) {

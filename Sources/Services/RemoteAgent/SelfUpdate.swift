@@ -1,30 +1,32 @@
 import Foundation
 import Support
 
-/// Manages a newer Evenkeel executable that a signed order has delivered.
+/// Manages a newer Evenkeel executable that the agent has received with an order (a signed instruction).
 ///
-/// The executable that the user installed is never overwritten. At startup, it hands control to the delivered
-/// executable. It does not hand over if the delivered file is missing, or if the user has since installed another
+/// The executable that the user installed is never overwritten. At startup, the installed executable hands control to
+/// the received one. It does not do so if the received file is missing, or if the user has since installed another
 /// version.
 package struct SelfUpdate: Sendable {
-    /// Records which delivered executable is in use.
+    /// Records which of the Evenkeel executables that the agent has received for a self-update is in use.
     private struct SelectedExecutable: Codable {
         var sha256: String
-        /// The version of the user-installed Evenkeel at the time when the delivered executable was selected.
+        /// The version of Evenkeel that the user had installed when the self-update selected a newer executable.
         var installed: String
     }
 
     private let folder: String
     private let installedVersion: String
-    /// The digest of the delivered executable that this process runs. Nil if the process runs the executable that the
-    /// user installed.
+    /// The digest of this process's executable, if that executable came from a self-update. Nil if the process runs the
+    /// executable that the user installed.
     private let runningDigest: String?
 
     private static let (ownName, installedName) = ("EVENKEEL_RENEWED", "EVENKEEL_INSTALLED")
 
+    /// Creates the manager for self-updates.
+    ///
     /// - Parameters:
-    ///   - folder: the folder for executables that came with orders.
-    ///   - release: the version of the running executable.
+    ///   - folder: the folder for the executables that the agent has received.
+    ///   - release: the version of this process's executable.
     package init(in folder: String, release: String) {
         self.folder = folder
         let variables = ProcessInfo.processInfo.environment
@@ -41,8 +43,8 @@ package struct SelfUpdate: Sendable {
         }
     }
 
-    /// The digest of the delivered executable to use at the next start. Nil if the executable that the user installed
-    /// is to be used.
+    /// The digest of the executable from a self-update that is to be used at the next start. Nil if the executable that
+    /// the user installed is to be used.
     var selectedDigest: String? { selection.flatMap { $0.installed == installedVersion ? $0.sha256 : nil } }
 
     /// Selects this executable for all future starts. The change is atomic, even if the power fails.
@@ -59,8 +61,8 @@ package struct SelfUpdate: Sendable {
         }
     }
 
-    /// Replaces this process with the selected executable. Returns only if none is selected, if this process already
-    /// runs it, or if it cannot be started.
+    /// Replaces this process with the executable that a self-update has selected. Returns only if no executable is
+    /// selected, if this process already runs it, or if it cannot be started.
     package func execSelected(_ arguments: [String]) {
         guard let selectedDigest, selectedDigest != runningDigest else { return }
         setenv(Self.ownName, selectedDigest, 1)

@@ -14,6 +14,8 @@ package struct SignedDocument: Hashable, Sendable {
 
     package init(payload: Data, signatures: [String] = []) { (self.payload, self.signatures) = (payload, signatures) }
 
+    /// Splits a file into the signed document and its signatures.
+    ///
     /// - Throws: `AgentOrderRejectedError` if there is other text between the signatures.
     package init(fileContents: Data) throws(AgentOrderRejectedError) {
         guard let first = fileContents.range(of: Data(Self.begin.utf8)) else {

@@ -10,8 +10,9 @@ extension SiteAgent {
 
     // MARK: Before an order is taken
 
-    /// Unpacks the order's files, verifies each file against the signed order, and uploads the files to the nodes. No
-    /// node is drained at this point, and the method is safe to repeat.
+    /// Unpacks the files that came with an order (a signed instruction for the agent), and uploads them to the nodes.
+    /// Each file is first verified against the signed text. No node is drained at this point, and the method is safe to
+    /// repeat.
     func prepareFiles(of verified: VerifiedAgentOrder) async throws {
         let (order, files) = (verified.order, verified.order.files ?? [])
         if order.action == .renew {
@@ -70,7 +71,10 @@ extension SiteAgent {
 
     // MARK: Following
 
-    /// - Returns: true if the agent's executable was replaced.
+    /// Executes an accepted order (a signed instruction for the agent), such as an order to run a plan or to pause a
+    /// run.
+    ///
+    /// - Returns: true if the order has replaced the agent's executable.
     func execute(_ work: AgentState.ActiveAgentOrder, _ record: inout AgentState) async throws -> Bool {
         var result: AgentCommandRunner.CommandResult?
         switch work.order.action {
@@ -103,8 +107,8 @@ extension SiteAgent {
             record.revocation = nil
         case .revoke: _ = try await stopWork(by: work.order, &record)
         }
-        // A run records its own failure. So add the failure to the agent's report only if the command did not start or
-        // resume a run.
+        // Add the command's failure to the agent's report only if the command did not start or resume a run. A run that
+        // has started records its failure itself. An unchanged `marker` shows that no run was started or resumed.
         if let failure = result?.failure, try await status()?.marker == work.runBefore {
             record.addFailure(work.name, failure)
             record.needsSnapshot = work.order.action == .run
@@ -112,26 +116,27 @@ extension SiteAgent {
         return false
     }
 
-    /// Continues an order that the previous agent process was executing when it died. A run that a user has paused
-    /// stays paused.
+    /// Continues the order (a signed instruction) that the previous agent process was executing when it died. A run
+    /// that a user has paused stays paused.
     func resumeInterrupted(_ work: AgentState.ActiveAgentOrder, _ record: inout AgentState) async throws {
         let now = try await status()
         let hasBegun = now?.marker != work.runBefore
-        // Older agents set this flag when they paused a run in order to exit. Clear it, so that a later pause counts as
-        // a user's pause.
+        // Older agent versions set `isInterrupted` when they paused a run because the agent had to exit. Clear the
+        // flag, so that a later pause is treated as a pause by a user.
         record.work?.isInterrupted = nil
         try record.write(to: recordFile)
         let wasInterrupted = work.isInterrupted == true && now?.stoppedBy == "person"
         let mayResume = ["service", "crash"].contains(now?.stoppedBy) || wasInterrupted
         switch (work.order.action, now?.state) {
         case (.run, _) where hasBegun && mayResume, (.resume, _) where hasBegun && mayResume:
-            // A pause or abort order may have arrived while the agent was down. In that case, do not resume the run.
+            // An order (a signed instruction) to pause or abort the run may have arrived while the agent was down. In
+            // that case, do not resume the run.
             let stops = await stopOrders(among: await tryOrLog { try await transport.orders() } ?? [], record)
             if stops.contains(where: \.order.action.stopsRun) { return }
             _ = try await withStopOrderPolling(&record, ["resume", "--quiet"] + program.options)
         case (.run, "running") where hasBegun, (.resume, "running") where hasBegun:
-            // The agent has died, but the child process that executes the run is still alive. Wait until that process
-            // ends.
+            // The previous agent process has died, but its child process is still executing the run. Wait until the
+            // child process ends.
             _ = try await withStopOrderPolling(&record, ["status", "--wait"] + program.stateOptions)
             // The run's process may have crashed during the wait. In that case, resume the run.
             if let work = record.work, try await status()?.stoppedBy == "crash" {
@@ -140,15 +145,15 @@ extension SiteAgent {
         case (.run, _) where hasBegun, (.resume, _) where hasBegun, (.abort, "aborted"), (.abort, "finished"): return
         default:
             _ = try await execute(work, &record)
-            // The command above fails if a child process of the previous agent has just started the same run. In that
-            // case, follow that run.
+            // Starting or resuming the run fails if a child process of the previous agent process has just started the
+            // same run. In that case, wait for that run instead.
             guard [.run, .resume].contains(work.order.action), let after = try await status() else { return }
             if after.state == "running", after.marker != work.runBefore { try await resumeInterrupted(work, &record) }
         }
     }
 
-    /// Removes the unpacked files of orders, but only after the run has finished or was aborted. A halted run may need
-    /// them again.
+    /// Removes the unpacked files that came with orders (signed instructions), but only after the run has finished or
+    /// was aborted. A halted run may need the files again.
     func removeFilesIfRunEnded() async throws {
         guard let state = try await status()?.state, ["finished", "aborted"].contains(state) else { return }
         for name in try FileManager.default.contentsOfDirectory(atPath: folder) where name.hasPrefix("files-") {

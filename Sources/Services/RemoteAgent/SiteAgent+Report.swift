@@ -13,8 +13,8 @@ extension SiteAgent {
     /// creates a commit there.
     private static let commitInterval = Duration.seconds(1800)
 
-    /// Writes a report to the outbox folder and delivers it. A report stays in the outbox until it is delivered, so a
-    /// network outage loses nothing.
+    /// Writes a status report to the outbox folder and delivers it. A report stays in the outbox until it is delivered,
+    /// so a network outage loses nothing.
     ///
     /// The new report overwrites the previous report, unless the previous one has information that the receiver still
     /// needs.
@@ -83,7 +83,9 @@ extension SiteAgent {
         return report
     }
 
-    /// - Parameter pause: set if a user has paused a run that had already stopped, for example until its next
+    /// Converts the status of the last run to the form that the agent's report uses.
+    ///
+    /// - Parameter pause: set if a user has paused a run that had already stopped, for example to wait for its next
     ///   maintenance window. The run's own status does not show such a pause.
     private static func runReport(
         _ status: AgentCommandRunner.RunStatusOutput,
@@ -102,10 +104,11 @@ extension SiteAgent {
         return run
     }
 
-    /// Takes a cluster snapshot with anonymized names. People outside the site need it to make a new plan.
+    /// Takes a cluster snapshot with anonymized names. People without access to the cluster need the snapshot to make a
+    /// new plan.
     ///
-    /// If the snapshot fails, the failure is reported. The agent tries again only if an order requests another
-    /// snapshot.
+    /// If the snapshot fails, the failure is reported. The agent tries again only if an order (a signed instruction)
+    /// requests another snapshot.
     ///
     /// - Parameter report: the number of the report that the snapshot belongs to.
     private func takeSnapshot(
@@ -125,8 +128,8 @@ extension SiteAgent {
         (record.lastSnapshotRun, record.needsSnapshot) = (status?.marker, nil)
     }
 
-    /// The name prefix of the files that map the anonymized names in a snapshot to the real names. These files stay at
-    /// the site. The agent uses them to restore the real names in a plan that was made from the snapshot.
+    /// The name prefix of the files that map the anonymized names in a snapshot to the real names. The agent never
+    /// sends these files out. It uses them to restore the real names in a plan that was made from the snapshot.
     static let namesPrefix = "names-"
 
     /// Delivers reports before snapshots. A snapshot is much larger, and must not block reports if the receiver rejects
@@ -147,9 +150,9 @@ extension SiteAgent {
 
     // MARK: Availability
 
-    /// The availability of the last 30 days, without workload names. Nil if nothing was monitored.
+    /// The availability of the workloads in the last 30 days, without workload names. Nil if nothing was monitored.
     ///
-    /// The result is cached for an hour, because computing it reads all observations.
+    /// The result is cached for an hour, because computing it reads all recorded health data.
     private func availability() async throws -> SiteReport.AvailabilitySummary? {
         let file = "\(folder)/service.json"
         let url = URL(fileURLWithPath: file)

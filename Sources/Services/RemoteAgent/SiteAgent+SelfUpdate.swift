@@ -3,8 +3,8 @@ import Foundation
 import Support
 
 extension SiteAgent {
-    /// Installs the Evenkeel executable that an order includes. The new executable then validates and executes the
-    /// order itself.
+    /// Installs the new Evenkeel executable that came with an order (a signed instruction for the agent). The new
+    /// executable then validates and executes the order itself.
     ///
     /// - Returns: true if another executable is in use now.
     /// - Throws: ``AgentOrderRejectedError`` if the new executable fails its test, in which it must start and send a
@@ -15,8 +15,8 @@ extension SiteAgent {
         }
         guard let bundle = verified.incoming.bundle else { throw Self.missingProgramError }
         try await bundle.fetch().unpack([(file, program.executablePath(of: file.sha256))])
-        // Save the agent's state first. The new executable reads that file, so its report includes the orders that were
-        // rejected so far.
+        // Save the agent's state before the new executable starts. The new executable reads the state file, so its
+        // report can list the orders (signed instructions) that were rejected so far.
         try record.write(to: recordFile)
         do { try await selfUpdate(by: file, of: verified.order, &record) } catch let error as UserError {
             throw AgentOrderRejectedError("\(error)")
@@ -29,14 +29,14 @@ extension SiteAgent {
         isTemporary: true
     )
 
-    /// Tests a new executable, and switches to it only after it has written a report. The old executable stays in use
-    /// during the test, so no rollback is needed.
+    /// Tests a new Evenkeel executable, and switches to it only if it writes a status report in the test. The old
+    /// executable stays in use during the test, so no rollback is needed.
     ///
     /// - Throws: `UserError` if the test fails and the old executable stays in use.
     func selfUpdate(by file: AgentOrderAttachment, of order: AgentOrder, _ record: inout AgentState) async throws {
         let program = self.program
-        // The new executable is already selected: an earlier agent process made the switch, and was killed before it
-        // finished the order.
+        // Nothing to do if the new executable is already selected. That happens if an earlier agent process switched to
+        // it, but was killed before it recorded the update as finished.
         if program.selfUpdate.selectedDigest == file.sha256 { return }
         let path = program.executablePath(of: file.sha256)
         let limit = Duration.seconds(order.trialSeconds ?? AgentOrder.defaultTrialSeconds)
@@ -60,7 +60,9 @@ extension SiteAgent {
         note("evenkeel: the new program is in use")
     }
 
-    /// - Returns: nil after a timeout. The work is then cancelled, which kills its process.
+    /// Runs asynchronous work with a time limit.
+    ///
+    /// - Returns: the work's result, or nil after a timeout. The work is then cancelled, which kills its child process.
     private func withTimeout<Value: Sendable>(
         _ limit: Duration,
         _ work: @escaping @Sendable () async throws -> Value

@@ -5,18 +5,18 @@ import Foundation
 import Rollout
 import Support
 
-/// Runs scheduled maintenance from a standing order: a signed order that stays in effect until another order revokes
-/// it.
+/// Runs scheduled maintenance from a standing order: a signed instruction for the agent that stays in effect until it
+/// is revoked.
 extension SiteAgent {
     /// The file with the standing order (the order for recurring maintenance) and its signatures. The signatures are
     /// verified again at each poll. So a signature stops counting when its signer is removed from the allowed signers.
     private var standingOrderFile: String { "\(folder)/standing.order" }
     private func pendingStandingOrderFile(_ serial: Int) -> String { "\(folder)/standing-\(serial).order" }
 
-    /// Validates an order for recurring maintenance, and saves its signed text in a pending file. Called before the
-    /// agent accepts the order.
+    /// Validates an order (a signed instruction) for recurring maintenance, and saves its signed text in a file for
+    /// later activation. Called before the agent accepts the order.
     ///
-    /// - Throws: ``AgentOrderRejectedError`` if this site cannot execute the order.
+    /// - Throws: ``AgentOrderRejectedError`` if this agent cannot execute the order.
     func savePendingStandingOrder(_ verified: VerifiedAgentOrder) throws {
         guard let standing = verified.order.standing else { throw AgentOrderRejectedError("has no maintenance in it") }
         do {
@@ -29,10 +29,12 @@ extension SiteAgent {
         try AtomicFile.write(verified.text.fileContents, to: pendingStandingOrderFile(verified.order.serial))
     }
 
-    /// Makes the newly accepted order for recurring maintenance the active one, in place of the previous order.
+    /// Activates the newly accepted order (a signed instruction) for recurring maintenance. It replaces the previous
+    /// order of this kind.
     func activate(standing order: AgentOrder) throws {
         let draft = pendingStandingOrderFile(order.serial)
-        // If the file of the pending order is missing, the order has already been activated.
+        // `draft` is the file in which a new order for recurring maintenance waits for its activation. If the file is
+        // missing, the order has already been activated.
         guard let text = FileManager.default.contents(atPath: draft) else { return }
         try AtomicFile.write(text, to: standingOrderFile)
         try FileManager.default.removeItem(atPath: draft)
@@ -49,7 +51,8 @@ extension SiteAgent {
         try FileManager.default.removeItem(atPath: standingOrderFile)
     }
 
-    /// The last accepted order for recurring maintenance. Nil if it was revoked. An expired order is still returned.
+    /// The last accepted order (a signed instruction) for recurring maintenance. Nil if it was revoked. An expired
+    /// order is still returned.
     var standingOrder: AgentOrder? { tryOrLog { try readStandingOrder()?.order } }
     var standingSerial: Int? { standingOrder?.serial }
 
@@ -59,8 +62,8 @@ extension SiteAgent {
         return (text, try text.read(AgentOrder.self))
     }
 
-    /// The maintenances of the order, each with its maintenance windows. If the site's own settings define windows, the
-    /// order must not define any.
+    /// Returns the scheduled maintenances that an order (a signed instruction) sets up, each with its maintenance
+    /// windows. If the agent's local settings define maintenance windows, the order must not define any.
     private func schedule(_ standing: RecurringAgentOrder, order: Int) throws -> [ScheduledMaintenance] {
         let entries = try standing.writePlaybooks(to: "\(folder)/standing")
         let siteSettings = try maintenance.settings()
@@ -87,8 +90,8 @@ extension SiteAgent {
         return try schedule(standing, order: order.serial)
     }
 
-    /// Runs the scheduled maintenances that are due. Also needed after their order was revoked, because a run that the
-    /// order started may be unfinished.
+    /// Runs the scheduled maintenances that are due. Call this even after the order for recurring maintenance was
+    /// revoked, because a run that it started may be unfinished.
     func maintain(_ record: inout AgentState) async throws {
         guard try standingSerial != nil || MaintenanceStateFiles(in: program.stateFolder).readRecord() != nil
         else { return }

@@ -4,7 +4,8 @@ import Execution
 import Rollout
 import Support
 
-/// Polls for pause, abort and revoke orders while the agent is busy with a run.
+/// While the agent is busy with a run, polls for orders (signed instructions) that pause or abort the run, or revoke
+/// recurring maintenance.
 extension SiteAgent {
     func withStopOrderPolling(
         _ record: inout AgentState,
@@ -13,8 +14,8 @@ extension SiteAgent {
         try await withStopOrderPolling(&record) { [program] in try await program.run(command) }
     }
 
-    /// Runs the long-running `work`. Meanwhile polls for pause, abort and revoke orders, and sends heartbeats and
-    /// reports.
+    /// Runs the long-running `work`. Meanwhile sends heartbeats and reports, and polls for orders (signed instructions)
+    /// to pause, abort or revoke maintenance.
     ///
     /// If the agent has to exit, the run halts safely first, and the next agent process resumes the run.
     func withStopOrderPolling<Value: Sendable>(
@@ -58,8 +59,8 @@ extension SiteAgent {
         }
     }
 
-    /// The pause, abort and revoke orders among `files` that are valid, have enough signatures and are not yet
-    /// executed.
+    /// Returns the orders (signed instructions) among `files` that pause or abort a run, or revoke recurring
+    /// maintenance. Includes only orders that are valid, have enough signatures and are not yet executed.
     func stopOrders(
         among files: [UnverifiedAgentOrder],
         _ record: AgentState
@@ -78,8 +79,9 @@ extension SiteAgent {
         return found
     }
 
-    /// Applies pause, abort and revoke orders immediately. The agent records them as accepted only later, after the run
-    /// has halted. An error in this method does not end the run.
+    /// Immediately applies the orders (signed instructions) that pause or abort a run, or revoke recurring maintenance.
+    /// The agent records these orders as accepted only later, after the run has halted. An error in this method does
+    /// not end the run.
     ///
     /// - Parameter applied: the digests of the orders that were already applied during the current work.
     private func applyStopOrders(
@@ -95,20 +97,23 @@ extension SiteAgent {
         }
     }
 
-    /// Executes the part of a pause, abort or revoke order that needs no cluster access. Safe to repeat.
+    /// Applies an order (a signed instruction) to pause, abort or revoke maintenance, as far as that is possible
+    /// without cluster access. Safe to repeat.
     ///
     /// - Returns: true if the order took effect.
     func stopWork(by order: AgentOrder, _ record: inout AgentState) async throws -> Bool {
         guard order.action == .revoke else { return try await pause(by: order).failure == nil }
         try revokeStandingOrder(by: order, &record)
-        // If the maintenance scheduler is executing the run, it notices the revocation within seconds and stops the
-        // run. If an order or a user has resumed the run, the scheduler does not watch it. Such a run must be paused
-        // here.
+        // The recurring maintenance was revoked, so its run must stop. If the maintenance scheduler is executing the
+        // run, the scheduler stops it within seconds. But the scheduler does not supervise a run that a signed order or
+        // a user has resumed. Such a run must be paused here.
         guard record.work != nil, let status = try await status(), status.state == "running", status.terms?.order != nil
         else { return true }
         return try await pause(by: order).failure == nil
     }
 
+    /// Pauses the current run with `evenkeel pause`, on behalf of an order (a signed instruction for the agent).
+    ///
     /// - Parameter waits: if true, returns only after the run has halted.
     func pause(by order: AgentOrder, waits: Bool = false) async throws -> AgentCommandRunner.CommandResult {
         let requester = "order \(order.serial)"
@@ -116,8 +121,8 @@ extension SiteAgent {
             ["pause", "--by", requester] + (waits ? ["--wait"] : []) + program.stateOptions
         )
         if result.failure == nil { return result }
-        // The pause command failed because the run has already stopped. That counts as success: only an order or a user
-        // can resume the run.
+        // The pause command failed because the run has already stopped. Treat that as success, because the run stays
+        // stopped until a signed order or a user resumes it.
         if try await status()?.stoppedBy != nil { return AgentCommandRunner.CommandResult(output: "") }
         guard standingSerial != nil else { return result }
         // No run is active, but the maintenance scheduler may be about to start one. Leave a pause request for the

@@ -3,28 +3,29 @@ import Foundation
 import LibCrypto
 import Support
 
-/// An order with enough valid signatures.
+/// An order (an instruction for the agent) that has enough valid signatures.
 struct VerifiedAgentOrder {
     var incoming: UnverifiedAgentOrder
     var text: SignedDocument
     var order: AgentOrder
     var signers: [String]
 
-    /// One line for the log.
+    /// A one-line description of the signed order, for the log.
     var summary: String {
         "\(incoming.name): order \(order.serial), \(order.action.rawValue), signed by \(signers.joined(separator: ", "))"
     }
 
-    /// Sorts orders by serial number. With equal numbers, pause, abort and revoke orders come last, so that they
-    /// override the others. If an order arrives twice, the copy with attached files comes first.
+    /// The key that sorts orders (signed instructions for the agent) by serial number. With equal numbers, pause, abort
+    /// and revoke orders come last, so that they override the others. If an order arrives twice, the copy with attached
+    /// files comes first.
     fileprivate var sortKey: (Int, Int, Int) {
         (order.serial, order.action.isStopOrder ? 1 : 0, incoming.bundle == nil ? 1 : 0)
     }
 }
 
 extension SiteAgent {
-    /// Returns the new orders that have enough signatures, sorted by serial number. Processed orders are never deleted
-    /// from the folder or repository, so this method skips them.
+    /// Returns the new orders (instructions for the agent) that have enough signatures, sorted by serial number. Orders
+    /// that the agent has already processed remain in the source folder or repository, so this method skips them.
     func verifiedOrders(
         _ files: [UnverifiedAgentOrder],
         _ record: inout AgentState
@@ -68,7 +69,7 @@ extension SiteAgent {
         return try await AgentOrderSignatures.signers(of: text, as: .order, allowed: signers)
     }
 
-    /// Records that an order has too few signatures. More people may still sign it.
+    /// Records that an order (an instruction for the agent) has too few signatures. More people may still sign it.
     private func recordMissingSignatures(_ file: UnverifiedAgentOrder, _ signers: [String], _ record: inout AgentState)
     {
         let hint = AgentOrderSignatures.patternSignerHint(about: signers)
@@ -77,7 +78,8 @@ extension SiteAgent {
         record.unsigned?.append(SiteReport.AgentOrderFailure(order: file.name, reason: reason))
     }
 
-    /// Logs and reports the rejection. The order is checked again later only if the rejection is temporary.
+    /// Logs and reports that an order (a signed instruction for the agent) was rejected. The agent checks the order
+    /// again later only if the reason is temporary.
     func reject(_ file: UnverifiedAgentOrder, _ rejection: AgentOrderRejectedError, _ record: inout AgentState) {
         note("evenkeel: \(file.name): refused: \(rejection)")
         record.addFailure(file.name, "\(rejection)")

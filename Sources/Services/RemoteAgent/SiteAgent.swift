@@ -2,9 +2,10 @@ package import Config
 import Foundation
 package import Support
 
-/// Executes signed orders at a closed site (a site that accepts no connections from outside), and sends reports back.
+/// The agent at a closed site (a site that accepts no connections from outside). It fetches and executes orders, which
+/// are signed instructions such as "run this plan", and sends reports back.
 ///
-/// The agent may be killed at any time. So it saves each action in its state file before it acts, and every step is
+/// The agent may be killed at any time. So it saves each action in its state file before it acts, and every action is
 /// safe to repeat.
 package struct SiteAgent: Sendable {
     let settings: RemoteAgentSettings
@@ -18,10 +19,12 @@ package struct SiteAgent: Sendable {
     let time: any WallClock
     let note: @Sendable (String) -> Void
 
+    /// Creates the agent.
+    ///
     /// - Parameters:
-    ///   - from: the folder, repository or server that has the orders.
-    ///   - program: starts Evenkeel commands. The agent's folder is inside its state folder.
-    ///   - maintenance: the site's settings for a standing order.
+    ///   - from: the folder, repository or server from which the agent fetches its orders (signed instructions).
+    ///   - program: starts Evenkeel commands. The agent's folder is inside the state folder of these commands.
+    ///   - maintenance: the local settings that recurring maintenance needs.
     ///   - release: the Evenkeel version, for reports.
     ///   - authorities: a file with additional CA certificates. Nil for none.
     ///   - note: logs what the agent does.
@@ -48,7 +51,7 @@ package struct SiteAgent: Sendable {
     var recordFile: String { Self.recordFile(in: program.stateFolder) }
     var site: String { settings.site ?? cluster.name }
 
-    /// Polls once: processes the new orders by serial number, then sends a report.
+    /// Polls once: processes the new orders (signed instructions) by serial number, then sends a status report.
     package func poll() async throws {
         let lock = try AgentLock(in: folder)
         var record = try AgentState.read(from: recordFile)
@@ -71,9 +74,9 @@ package struct SiteAgent: Sendable {
         _ = consume lock
     }
 
-    /// Executes or rejects an order.
+    /// Executes or rejects an order (a signed instruction for the agent).
     ///
-    /// - Returns: true if the agent's executable was replaced.
+    /// - Returns: true if the order has replaced the agent's executable.
     private func process(_ verified: VerifiedAgentOrder, _ record: inout AgentState) async throws -> Bool {
         let (name, order) = (verified.incoming.name, verified.order)
         if order.action.isStopOrder, !record.isPending(stop: order, verified.text, standing: standingSerial) {
@@ -89,7 +92,8 @@ package struct SiteAgent: Sendable {
             return false
         }
         note("evenkeel: \(verified.summary)")
-        // The order is marked as used before it runs, so that it cannot be replayed after a failure.
+        // Mark the signed order as used before executing it. So the same order cannot be replayed, even after a
+        // failure.
         record.markAccepted(order, verified.text)
         record.latestSeenTime = max(record.latestSeenTime, time.now)
         let work = AgentState.ActiveAgentOrder(name: name, order: order, runBefore: try await status()?.marker)
@@ -100,8 +104,9 @@ package struct SiteAgent: Sendable {
         return isUpdated
     }
 
-    /// Postpones an order while the cluster is unreachable. An order can be executed only once, so an attempt that must
-    /// fail would waste it. Pause, abort and revoke orders still take effect immediately.
+    /// Handles an order (a signed instruction) while the cluster is unreachable. Pause, abort and revoke orders take
+    /// effect immediately. Other orders are postponed: an order can be executed only once, and an attempt without the
+    /// cluster would waste it.
     private func processWithoutCluster(_ verified: VerifiedAgentOrder, _ record: inout AgentState) async throws -> Bool
     {
         if verified.order.action.isStopOrder { _ = try await stopWork(by: verified.order, &record) }
@@ -111,8 +116,9 @@ package struct SiteAgent: Sendable {
         return false
     }
 
-    /// Rejects all orders that exist at the agent's first poll. An earlier agent may have executed them before its
-    /// state file was lost. The exception is an order that revokes the active recurring maintenance.
+    /// Rejects all orders (signed instructions) that already exist at the agent's first poll. An earlier agent may have
+    /// executed them before its state file was lost. The exception is an order that revokes the active recurring
+    /// maintenance.
     private func rejectOrdersOlderThanAgent(_ orders: inout [VerifiedAgentOrder], _ record: inout AgentState) {
         record.serial = orders.map(\.order.serial).max() ?? 0
         (record.lastStartSerial, record.isNew) = (record.serial + 1, nil)
@@ -127,8 +133,8 @@ package struct SiteAgent: Sendable {
         orders = orders.filter(revokes)
     }
 
-    /// Rejects `run` and `resume` orders if the same poll also fetched a later pause or abort order. So no node is
-    /// drained needlessly.
+    /// Rejects an order (a signed instruction) to start or resume a run, if a later order to pause or abort was fetched
+    /// with it. So no node is drained needlessly.
     private func rejectStoppedOrders(_ orders: inout [VerifiedAgentOrder], _ record: inout AgentState) {
         let valid = orders.map(\.order).filter { order in
             tryOrLog { try order.validate(validationContext(record)) } != nil
@@ -146,7 +152,8 @@ package struct SiteAgent: Sendable {
         orders.removeAll(where: isStopped)
     }
 
-    /// Fetches the orders. After a failure, still sends a report and notifies the hooks that no maintenance can start.
+    /// Fetches the agent's orders (signed instructions). If fetching fails, still sends a report, and notifies the
+    /// hooks that no maintenance can start.
     private func fetchOrders(_ record: inout AgentState) async throws -> [UnverifiedAgentOrder] {
         do {
             let orders = try await transport.orders()
@@ -162,20 +169,21 @@ package struct SiteAgent: Sendable {
 
     func sendHeartbeat() async { await maintenance.sendHeartbeat(of: "evenkeel agent", at: time.now) }
 
-    /// Accepts the current clock time as correct. The agent distrusts a clock that has gone backwards. So the user
-    /// needs this after correcting a clock that was ahead.
+    /// Makes the agent accept the current system time as correct. Normally, the agent distrusts a clock that has gone
+    /// backwards. So a user must request this after setting back a clock that was ahead.
     package func trustClock() throws {
         var record = try AgentState.read(from: recordFile)
         record.latestSeenTime = time.now
         try record.write(to: recordFile)
     }
 
-    /// The test that a new executable must pass during a self-update: it fetches the orders and sends a report. The old
-    /// executable waits for that report.
+    /// The test that a new executable must pass during a self-update. The new executable fetches the agent's orders
+    /// (signed instructions) and sends a report. The old executable waits for that report.
     package func runTrial() async throws {
         var record = try AgentState.read(from: recordFile)
         _ = try await transport.orders()
-        // Force a new report number. The old executable accepts the test only if the report number has increased.
+        // Forget the last report, so that the next report gets a new number. During a self-update, the new executable
+        // passes its test only if the report number has increased.
         record.lastReportDigests = nil
         try await sendReport(&record)
     }

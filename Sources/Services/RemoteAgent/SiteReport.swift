@@ -18,7 +18,9 @@ package struct SiteReport: Hashable, Sendable, Codable {
         package var nodesTotal: Int
         /// The number of nodes that the run has cordoned and not yet uncordoned. Nil in reports of older versions.
         package var nodesCordoned: Int?
-        /// The reason why the run has stopped: `window`, `service`, `crash`, `person` or `failure`.
+        /// The reason why the run has stopped: `window`, `service`, `crash`, `person` or `failure`. `window` refers to
+        /// the maintenance window. `service` means that the long-running Evenkeel process that started the run was
+        /// stopped.
         package var stoppedBy: String?
         /// The name of the scheduled maintenance that started the run.
         package var maintenance: String?
@@ -54,7 +56,7 @@ package struct SiteReport: Hashable, Sendable, Codable {
         }
     }
 
-    /// The result of one availability objective. Workload names stay at the site.
+    /// The result of one availability objective (SLO). Workload names are left out, so that they are not sent outside.
     package struct SLOResult: Hashable, Sendable, Codable {
         package var target: Double
         package var availability: Double?
@@ -80,17 +82,17 @@ package struct SiteReport: Hashable, Sendable, Codable {
     package var at: Instant
     package var release: String
     package var clusterName: String
-    /// The cluster ID that orders must have in their `cluster` field.
+    /// The ID of the cluster. An order (a signed instruction for the agent) must have this ID in its `cluster` field.
     package var identity: String
-    /// The serial number of the last accepted order.
+    /// The serial number of the last order (a signed instruction) that the agent has accepted.
     package var serial: Int
-    /// The serial number of the active order for recurring maintenance. Nil if there is none.
+    /// The serial number of the active order (a signed instruction) for recurring maintenance. Nil if there is none.
     package var standingOrderSerial: Int?
-    /// When the order for recurring maintenance expires or has expired. Nil if it never expires.
+    /// When the order (a signed instruction) for recurring maintenance expires or has expired. Nil if it never expires.
     package var standingOrderExpiry: Instant?
-    /// Set if the last order for recurring maintenance was revoked.
+    /// Set if the last order (a signed instruction) for recurring maintenance was revoked.
     package var revocation: AgentOrderRevocation?
-    /// Nil if the site has never run a scheduled maintenance.
+    /// The status of the scheduled maintenances. Nil if the agent has never run a scheduled maintenance.
     package var maintenance: MaintenanceStatusReport?
     /// When the agent's client certificate expires. Nil if it has none.
     package var certificateExpiry: Instant?
@@ -98,13 +100,13 @@ package struct SiteReport: Hashable, Sendable, Codable {
     package var clusterError: String?
     package var run: Run?
     package var availability: AvailabilitySummary?
-    /// The rejected and failed orders since the previous report.
+    /// The orders (signed instructions for the agent) that were rejected or have failed since the previous report.
     package var failures: [AgentOrderFailure] = []
-    /// Information that needs no action.
+    /// Informational messages of the agent. The reader of the report need not act on them.
     package var notes: [String]?
-    /// Orders that need more signatures.
+    /// The orders (instructions for the agent) that need more signatures before the agent executes them.
     package var unsigned: [AgentOrderFailure]?
-    /// The reason why the agent cannot fetch orders now.
+    /// The reason why the agent cannot fetch its orders (signed instructions) now.
     package var fetchError: String?
     /// The number of findings for each check of `evenkeel doctor`. The names of the affected objects are left out.
     package var findings: [String]?

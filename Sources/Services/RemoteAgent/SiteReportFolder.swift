@@ -4,17 +4,18 @@ import Support
 
 /// Loads site reports from a folder, in which each is stored as `SITE/NUMBER.json`.
 package struct SiteReportFolder {
-    /// The trusted reports, unsorted.
+    /// The loaded reports that count as authentic, unsorted. If signatures are checked, each report is signed by the
+    /// site that it describes.
     package private(set) var reports: [SiteReport] = []
     /// The sites whose last report lacks the site's own signature. Maps each site name to the path of that report.
     package private(set) var unsigned: [String: String] = [:]
 
     static let snapshotSuffix = "-snapshot.json.gz"
 
-    /// Loads the reports of one site. The folder has the site's name.
+    /// Loads the reports of one site (a remote location with an Evenkeel agent). The folder has the site's name.
     ///
-    /// - Parameter signers: an `allowed_signers` file with each site's key under the site's name. Nil trusts every
-    ///   report.
+    /// - Parameter signers: an `allowed_signers` file with each site's key under the site's name. With nil, signatures
+    ///   are not checked.
     package init(ofSiteIn folder: String, signers: String?, now: Instant) async throws {
         try await add(folder, signers: signers, now: now)
     }
@@ -48,7 +49,8 @@ package struct SiteReportFolder {
         }
     }
 
-    /// Loads one site's folder. Skips unsigned reports, such as those from before the site had a key.
+    /// Loads the reports in the folder of one site (a remote location with an agent). Skips unsigned reports, such as
+    /// those from before the site had a signing key.
     private mutating func add(_ folder: String, signers: String?, now: Instant) async throws {
         let site = URL(fileURLWithPath: folder).standardizedFileURL.lastPathComponent
         var last: (rank: (Instant, Int), unsigned: String?)?
@@ -59,7 +61,8 @@ package struct SiteReportFolder {
             else { continue }
             var isTrusted = true
             if let signers {
-                // A site's key is valid only for that site's own reports.
+                // Trust a report only if it is signed by the site that it describes. One site must not be able to sign
+                // reports for another site.
                 let names = try await AgentOrderSignatures.signers(of: text, as: .report, allowed: signers)
                 isTrusted = report.site == site && names.contains(site)
             }
@@ -70,7 +73,9 @@ package struct SiteReportFolder {
         unsigned[site] = last?.unsigned
     }
 
-    /// - Throws: `UserError` if the last report of a site is not signed by that site.
+    /// Checks that the last report of each site (a remote location with an agent) is signed by that site.
+    ///
+    /// - Throws: `UserError` if such a signature is missing.
     package func requireSignatures() throws {
         if unsigned.isEmpty { return }
         let lines = unsigned.sorted { $0.key < $1.key }.map { "\($0.value) is not signed by \($0.key)" }

@@ -4,7 +4,7 @@ import Execution
 /// Adds the state of the site's recurring maintenance, and the results of its maintenance windows, from the site's last
 /// report.
 extension SiteStatus {
-    /// After this many maintenance windows in a row without a finished node, the status asks for a person's attention.
+    /// The status shows a problem after this many maintenance windows in a row in which no node was finished.
     private static let maxWindowsWithoutProgress = 2
 
     mutating func addStandingOrder(of report: SiteReport, now: Instant) {
@@ -46,8 +46,8 @@ extension SiteStatus {
 
     private mutating func addLastWindow(of entry: MaintenanceStatusReport.Entry, run: SiteReport.Run?) {
         guard let outcome = entry.outcome else { return }
-        // A newer Evenkeel version may report a result that this version does not know. Such a result is shown as a
-        // problem.
+        // Parse the result of the maintenance window. A newer Evenkeel version may report a result that this version
+        // does not know. Such a result is shown as a problem.
         let result = MaintenanceWindowOutcome.Result(rawValue: outcome)
         let success = entry.lastSuccess.map { "\($0)" } ?? "never"
         let text = "\(entry.name): last window: \(result?.text ?? outcome); last success: \(success)"

@@ -1,17 +1,18 @@
 package import ClusterModel
 import Reporting
 
-/// The status of one site, summarized from its reports. Used for the table, the HTML page and the JSON output.
+/// The status of one site (a remote location with an Evenkeel agent), summarized from the agent's reports. Used for the
+/// table, the HTML page and the JSON output.
 package struct SiteStatus: Hashable, Sendable, Encodable {
     package var site: String
     package var cluster: String
-    /// The cluster ID that orders must have in their `cluster` field.
+    /// The ID of the cluster. An order (a signed instruction for the agent) must have this ID in its `cluster` field.
     package var identity: String
     package var lastReportAt: Instant
     /// True if the last report is more than two hours old.
     package var isSilent: Bool
     package var release: String
-    /// The serial number of the last accepted order.
+    /// The serial number of the last order (a signed instruction) that the site's agent has accepted.
     package var serial: Int
     /// The measured availability, compared with the objectives.
     package var availability: SiteReport.AvailabilitySummary?
@@ -21,14 +22,14 @@ package struct SiteStatus: Hashable, Sendable, Encodable {
     package var certificateDaysLeft: Int?
     /// The most recent runs, newest first.
     package var runs: [SiteReport.Run]
-    /// What the site is waiting for, as text lines: orders that need more signatures, and the reason why the current
-    /// run waits.
+    /// What the site's agent is waiting for, as text lines. Lists the orders (instructions) that need more signatures,
+    /// and the reason why the current run waits.
     package var waiting: [String]
     /// Problems that need a person, the most severe first.
     package var problems: [String]
-    /// Information about the last order that needs no action.
+    /// Informational messages about the last order (a signed instruction for the agent). The user need not act on them.
     package var notes: [String]
-    /// The findings of the last health check that an order requested.
+    /// The findings of the last cluster health check that the agent was asked to run.
     package var findings: [String]?
 
     /// A site without a report for this long counts as silent.
@@ -37,7 +38,9 @@ package struct SiteStatus: Hashable, Sendable, Encodable {
     /// Warn when the certificate expires within this many days. `evenkeel doctor` uses the same threshold.
     private static let certificateWarningDays = 30
 
-    /// - Parameter reports: the reports of one site, in any order.
+    /// Summarizes the reports of one site. Returns nil if there are no reports.
+    ///
+    /// - Parameter reports: the reports of the site, in any sequence.
     package init?(_ reports: [SiteReport], now: Instant) {
         let reports = SiteReportFolder.sortedByTime(reports, now: now)
         guard let last = reports.last else { return nil }
@@ -61,7 +64,8 @@ package struct SiteStatus: Hashable, Sendable, Encodable {
             )
             problems.append("workloads were available for \(actual) of the time, and the objective is \(target)")
         }
-        // List only the orders that were rejected since the last accepted order. Earlier rejections no longer matter.
+        // List an order (a signed instruction) as a problem only if it was rejected after the last accepted order.
+        // Earlier rejections no longer matter. Orders that only need more signatures are not problems either.
         let unsigned = Set((last.unsigned ?? []).map(\.order))
         var seen: Set<String> = []
         for failure in reports.filter({ $0.serial == last.serial }).reversed().flatMap({ $0.failures.reversed() })
@@ -131,14 +135,15 @@ package struct SiteStatus: Hashable, Sendable, Encodable {
 }
 
 extension SiteStatus {
-    /// The site's overall state and its display style, for all output formats.
+    /// A word for the site's overall state, and the display style of that word. All output formats use both.
     var state: (word: String, style: String) {
         problems.isEmpty ? waiting.isEmpty ? ("good", "good") : ("waits", "warn") : ("needs you", "bad")
     }
 }
 
 extension [SiteStatus] {
-    /// Sites that need a person come first, then sites that wait, then the rest.
+    /// The sites, sorted by urgency. Sites with problems come first, then sites that wait for something such as a
+    /// signature, then the rest.
     var sortedByUrgency: [SiteStatus] {
         let ranks = ["needs you": 0, "waits": 1]
         return enumerated().sorted {
@@ -148,7 +153,7 @@ extension [SiteStatus] {
 }
 
 extension SiteReport.Run {
-    /// For example `finished, 4 of 4 nodes`.
+    /// The run's state and progress in one line, for example `finished, 4 of 4 nodes`.
     var summaryText: String { "\(state == "brokenOff" ? "crashed" : state), \(nodesDone) of \(nodesTotal) nodes" }
 }
 
@@ -163,7 +168,7 @@ extension SiteReport.AvailabilitySummary {
     /// True if no objective was missed.
     var areObjectivesMet: Bool { objectives.allSatisfy { $0.isMet != false } }
 
-    /// For example `2 of 3 kept`. Empty if there are no objectives.
+    /// How many availability objectives are met, for example `2 of 3 kept`. Empty if there are no objectives.
     var objectivesText: String {
         let known = objectives.compactMap(\.isMet)
         if known.isEmpty { return objectives.isEmpty ? "" : "no data" }

@@ -1,7 +1,8 @@
 package import ClusterModel
 package import Reporting
 
-/// Renders the status of all sites as one HTML file. Sites that need a person come first.
+/// Renders the status of all sites (remote locations with an Evenkeel agent) as one HTML file. Sites with problems come
+/// first.
 package struct SitesHTMLRenderer {
     private let entries: [SiteStatus]
     private let now: Instant
@@ -57,7 +58,7 @@ package struct SitesHTMLRenderer {
             """
     }
 
-    /// Each objective, with the measured availability.
+    /// Renders each availability objective (SLO), with the measured availability.
     private func objectives(_ service: SiteReport.AvailabilitySummary) -> HTMLMarkup {
         if service.objectives.isEmpty { return "\(page.localize("none"))" }
         return service.objectives.map { objective -> HTMLMarkup in

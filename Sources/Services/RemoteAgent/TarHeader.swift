@@ -1,7 +1,7 @@
 import Foundation
 import Support
 
-/// The header of a file in a tar archive (POSIX.1-1988, `ustar`), with only the fields that a bundle needs.
+/// The header of a file in a tar archive (POSIX.1-1988, `ustar`), with only the fields that Evenkeel's archives need.
 struct TarHeader {
     var name: String
     /// The file's size in bytes.
@@ -14,7 +14,8 @@ struct TarHeader {
 
     init(name: String, size: Int) { (self.name, self.size) = (name, size) }
 
-    /// - Returns: nil at the end of the archive, and for an entry that is not a regular file.
+    /// Reads the next header from a tar archive. Returns nil at the end of the archive, and for an entry that is not a
+    /// regular file.
     init?(reading input: FileHandle) {
         guard let block = tryOrLog({ try input.read(upToCount: Self.size) }), block.count == Self.size else {
             return nil

@@ -16,7 +16,8 @@ extension AvailabilityHistory {
         relevantWorkloads(in: window).flatMap { workloads[$0]?.outages(in: window) ?? [] }
     }
 
-    /// Sums the full length of the outages and PDB violations that had already begun at `instant`.
+    /// Sums the outages and PDB violations that had already begun at `instant`. Each is counted with its full length,
+    /// including the time after `instant`.
     func preexistingDowntime(since instant: Instant, in window: TimeRange) -> SingleRunReport.PreexistingDowntime {
         var before = SingleRunReport.PreexistingDowntime(workloads: [], secondsBelowBudget: 0, secondsDown: 0)
         var down: [(length: Double, workload: String)] = []
@@ -32,8 +33,8 @@ extension AvailabilityHistory {
         return before
     }
 
-    /// Returns the workloads that belong in the run's report. A workload is omitted if only `evenkeel watch` has
-    /// recorded it, and it did not exist during `window`.
+    /// Returns the workloads that belong in the run's report. Omits a workload that did not exist during the time range
+    /// `window`, unless the run itself has recorded that workload.
     private func relevantWorkloads(in window: TimeRange) -> [WorkloadID] {
         knownWorkloads.filter { id in
             let isSeen = workloads[id].map { runs[0].workloads[id] != nil || $0.isPresent(in: window) } ?? false
@@ -67,6 +68,6 @@ extension AvailabilityHistory {
 }
 
 extension HealthTimeline {
-    /// True if the object was observed in the window and had desired pods then.
+    /// True if the workload was observed during the time range `window`, and its desired number of pods was above zero.
     fileprivate func isPresent(in window: TimeRange) -> Bool { !observed(in: window).isEmpty && isWanted(in: window) }
 }

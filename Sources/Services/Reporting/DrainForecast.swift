@@ -45,7 +45,7 @@ package struct DrainForecast: Encodable, Sendable {
     var rounds: Int
     var pods: [PodEntry]
     var findings: [FindingEntry]
-    /// The orchestrator's own words for pods, PDBs and cordons.
+    /// The words that the orchestrator (such as Kubernetes or Docker Swarm) uses for pods, PDBs and cordons.
     private let wording: OrchestratorWording
 
     private enum CodingKeys: String, CodingKey {
@@ -55,6 +55,8 @@ package struct DrainForecast: Encodable, Sendable {
     /// True if a finding blocks the drain. Such a finding has the severity `obstacle`.
     package var isBlocked: Bool { findings.contains { $0.severity == Finding.Severity.obstacle.rawValue } }
 
+    /// Predicts the drain of `node` from a plan for that node.
+    ///
     /// - Parameter cluster: the current state of the cluster, in which the node may already be cordoned. `plan` was
     ///   made as if the node were schedulable.
     package init(_ plan: Plan, for node: String, in cluster: Cluster) {
@@ -142,7 +144,8 @@ private struct PodOutcomePredictor {
         pod.toleratesCordon ? "comes back at once, as it tolerates a cordon" : "is away until \(node) is uncordoned"
     }
 
-    /// Explains why the PDB does not block the pod, even if it allows no disruption now.
+    /// Explains why the PDB does not block the eviction of this pod. Some pods may be evicted even while their PDB
+    /// allows no disruption.
     private func reason(_ budget: DisruptionBudget, allows pod: Pod) -> String {
         guard let allowed = budget.status?.disruptionsAllowed else {
             return "within \(cluster.wording.limit) \(budget.id)"
@@ -206,8 +209,8 @@ extension DrainForecast {
         let blocked = pods.count { $0.fate == .blocked }
         if blocked > 0 { return "Nothing would be done: \(blocked) of \(pods.count) \(wording.pod)s cannot leave." }
         if findings.contains(where: { $0.severity == "obstacle" }) { return "Nothing would be done." }
-        // Mention rounds of evictions only if some pods get a replacement on another node. A pod that fits on no other
-        // node stays Pending until this node is back.
+        // The summary mentions the number of eviction rounds (batches of evictions) only if some pods get a replacement
+        // on another node. A pod that fits on no other node gets no replacement until this node is back.
         let isReplaced = pods.contains { [.evicted, .deleted].contains($0.fate) }
         let rounds =
             rounds > 1 && isReplaced ? " in \(rounds) rounds, each awaiting the replacements of the one before" : ""

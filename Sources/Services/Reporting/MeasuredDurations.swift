@@ -15,7 +15,10 @@ package struct MeasuredDurations: Sendable {
     package static let minSamples = 5
     private static let minSamplesPerNode = 2
 
-    /// - Parameter nodes: the nodes of earlier runs that did the same work as the planned run.
+    /// Collects the measured durations from the nodes whose maintenance was completed.
+    ///
+    /// - Parameter nodes: the report entries of nodes from earlier runs. These runs did the same work as the planned
+    ///   run.
     package init(_ nodes: [SingleRunReport.Node]) {
         for node in nodes where node.state == .recovered && node.service > 0 {
             maintenanceCount += 1
@@ -45,8 +48,9 @@ package struct MeasuredDurations: Sendable {
         return estimates
     }
 
-    /// How much the maintenance time of one node varies between runs, as a range of factors. Each factor is one
-    /// measurement, divided by the mean of the same node's other measurements. Nil if there are too few measurements.
+    /// How much a node's maintenance time varies between runs, as a range of factors. For example, a node that took 12
+    /// minutes once, and on average 10 minutes in its other runs, gives the factor 1.2. Nil if there are too few
+    /// measurements.
     ///
     /// The factors of all nodes are combined, because two or three measurements of one node would give too narrow a
     /// range.

@@ -35,7 +35,8 @@ struct NodeTimeline {
     private var part: (kind: Part, since: Instant)?
     private var failedIn = NodePhase.pending
     private var hasFailed = false
-    /// The earliest time at which the current step can have begun.
+    /// The time that counts as the start of the node's current playbook step. This is the earliest time at which the
+    /// step can have begun, such as the end of the previous step.
     private var stepSince: Instant?
     private var recoveringSince: Instant?
     /// The time of the run's last event about this node.
@@ -54,16 +55,18 @@ struct NodeTimeline {
         self.wave = wave
     }
 
-    /// Records that the node's wave starts. A node that is upgraded again in a later wave goes through all phases
-    /// again, and its durations are added up. A resumed run starts the same wave a second time; a node that is already
-    /// finished then stays finished.
+    /// Records that the node's wave starts.
+    ///
+    /// A node can be in several waves, if it is upgraded more than once. It then goes through all phases again, and the
+    /// durations are added up. A resumed run starts its current wave a second time. In that case, a finished node stays
+    /// finished.
     mutating func admit(to wave: Int) {
         guard state == .pending || state == .recovered && wave != self.wave else { return }
         self.wave = wave
         state = .admitted
     }
 
-    /// Records that the workloads of the node's wave are as healthy as before.
+    /// Records that the workloads affected by the node's wave are as healthy again as before the wave.
     mutating func recover(at instant: Instant) {
         // The end of a wave does not change nodes that were skipped, have failed or are still out of service.
         if state == .returned { state = .recovered }
@@ -101,8 +104,8 @@ struct NodeTimeline {
         stepSince = instant
     }
 
-    /// Records that the node passed the checks after its maintenance. The time since the last playbook step is booked
-    /// as the `verify` phase. In that time, the run waited for the node to be Ready with the right version.
+    /// Records that the node passed the checks after its maintenance. The time since the last playbook step counts as
+    /// the `verify` phase. In that phase, the run waited for the node to be Ready with the right version.
     mutating func verified(at instant: Instant) {
         if part?.kind == .service, let ended = stepSince { enter(.verify, state, at: ended) }
         enter(.return, .returning, at: instant)
@@ -161,7 +164,8 @@ struct NodeTimeline {
         self.state = state ?? self.state
     }
 
-    /// Ends the current phase and the out-of-service period at `instant`.
+    /// Ends the node's current maintenance phase at `instant`. If the node is cordoned, also ends its out-of-service
+    /// period.
     mutating func close(at instant: Instant, isOver: Bool = true) {
         closePart(at: instant)
         if let since = cordonedAt {

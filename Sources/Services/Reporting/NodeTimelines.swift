@@ -16,7 +16,8 @@ struct NodeTimelines {
     /// The nodes of each wave by its number.
     private var waves: [Int: [String]]
 
-    /// Unfinished phases count until `end`. A node that is still cordoned counts as out of service until `now`.
+    /// Builds the timelines from the events of a run. A phase that has not finished is measured up to `end`. A node
+    /// that is still cordoned counts as out of service until `now`.
     init(of plan: Plan, events: [RecordedEvent], until end: Instant, now: Instant) {
         self.init(of: plan)
         for entry in events { apply(entry.event, at: entry.at) }
@@ -62,8 +63,9 @@ struct NodeTimelines {
         case .replanned(_, let waves): renumber(waves)
         case .waveFinished(let wave):
             wavesDone = wave
-            // The wave is finished, so mark all nodes that are back in service as recovered. This includes nodes that
-            // were maintained before the remaining waves were planned again.
+            // The wave is finished, so mark all nodes that are back in service as recovered. Do not limit this to the
+            // nodes of this wave. If the run has replanned its remaining waves, nodes that were maintained earlier must
+            // be marked too.
             updateAll { $0.recover(at: instant) }
         case .cordoned(let node): updateNode(node) { $0.cordon(at: instant) }
         case .drained(let node), .evacuated(let node): updateNode(node) { $0.drained(at: instant) }
@@ -89,16 +91,18 @@ struct NodeTimelines {
 
     private mutating func startEarly(_ node: String) {
         let present = currentWave
-        // The node starts earlier than planned, so move it from its planned wave to the current wave. Remove it only
-        // from its next wave: a later wave may upgrade the node again, to a further version.
+        // The node starts earlier than planned, so move it from its planned wave to the current wave. A node can be in
+        // several future waves, one for each version that it is upgraded to. Remove it only from the first of these
+        // waves.
         let plannedWave = waves.filter { $0.key > present && $0.value.contains(node) }.keys.min()
         if let plannedWave { waves[plannedWave]?.removeAll { $0 == node } }
         waves[present, default: []].append(node)
         updateNode(node) { $0.admit(to: present) }
     }
 
-    /// Numbers the new waves after the rest of the run was planned again. Numbering starts at the first unfinished wave
-    /// that still has nodes. An earlier wave may be empty, because all its nodes started ahead of their wave.
+    /// Assigns numbers to the new waves, after the run has replanned its remaining nodes. The first new wave gets the
+    /// number of the first unfinished wave that still has nodes. An unfinished wave can be empty, if all its nodes were
+    /// started earlier than planned.
     private mutating func renumber(_ waves: [PlannedWave]) {
         let open = self.waves.filter { $0.key > wavesDone && !$0.value.isEmpty }.keys
         let first = open.min() ?? wavesDone + 1

@@ -45,8 +45,9 @@ extension NotReadyPeriod {
 }
 
 extension [NotReadyPeriod] {
-    /// Lists the nodes that were NotReady, each with its total NotReady time, the longest first. `inMaintenance`
-    /// selects either the periods during a node's maintenance, or those outside it. Nil if there are no such periods.
+    /// Returns a text that lists the nodes that were NotReady, each with its total NotReady time, the longest first. If
+    /// `inMaintenance` is true, only periods during a node's maintenance are counted, and otherwise only the other
+    /// periods. Nil if there are no such periods.
     func summary(inMaintenance: Bool) -> String? {
         let byNode = Dictionary(grouping: filter { $0.inMaintenance == inMaintenance }, by: \.node)
         if byNode.isEmpty { return nil }

@@ -9,14 +9,17 @@ struct RunTimeSpan {
     var reason: String?
     /// The start times of the pauses, in which no process executed the run. A pause lasts until the next health sample.
     private(set) var pauses: [Instant] = []
-    /// The time of the first health sample in the local journal. Set only if the run began on another computer, which
-    /// keeps the earlier samples.
+    /// The time of the first health sample in the local journal. Set only if the run began on another computer. The
+    /// earlier samples are then in that computer's journal.
     private var firstLocalSampleAt: Instant?
 
     private var interruptedFirst = false
     private var failedFirst = false
 
-    /// - Parameter isActive: false if no process is executing the run. An unfinished run then ends with its last entry.
+    /// Determines the run's time interval, pauses and state from its journal.
+    ///
+    /// - Parameter isActive: false if no process is executing the run. An unfinished run then ends with its last
+    ///   journal entry.
     init(of run: RunRecord, events: [RecordedEvent], samples: [RunHealthSample], now: Instant, isActive: Bool = true) {
         let start = min(run.startedAt, events.first?.at ?? run.startedAt)
         interval = TimeRange(from: start, to: max(start, now))
@@ -47,8 +50,8 @@ struct RunTimeSpan {
 
     var endedAt: Instant? { state == .running ? nil : interval.end }
 
-    /// Converts the health samples of one object to timeline entries. Adds an "unobserved" entry for each pause, in
-    /// which no process executed the run.
+    /// Converts the health samples of one workload or PDB to timeline entries. Adds an "unobserved" entry for each
+    /// pause, in which no process executed the run.
     private func steps(_ samples: [RunHealthSample]) -> [HealthTimeline.DataPoint] {
         let seen = samples.map {
             HealthTimeline.DataPoint(at: $0.at, healthy: $0.healthy, wanted: $0.wanted, observed: $0.observed)
@@ -58,7 +61,7 @@ struct RunTimeSpan {
         return seen + gaps.map { HealthTimeline.DataPoint(at: $0, healthy: 0, wanted: 0, observed: false) }
     }
 
-    /// Builds the health timeline of one object. The time after the run's end is unobserved.
+    /// Builds the health timeline of one workload or PDB. The time after the run's end counts as unobserved.
     func timeline(_ samples: [RunHealthSample]) -> HealthTimeline {
         let end = HealthTimeline.DataPoint(at: interval.end, healthy: 0, wanted: 0, observed: false)
         return HealthTimeline(steps(samples).filter { $0.at < interval.end } + [end])

@@ -9,7 +9,7 @@ package struct ScriptNotice: Hashable, Sendable, Codable {
 }
 
 extension ScriptNotice {
-    /// Returns the notices in the order in which they first appeared.
+    /// Returns the lines that playbook steps wrote for the report, in the order in which they first appeared.
     static func all(in events: [RecordedEvent]) -> [ScriptNotice] {
         var order: [ScriptNotice] = []
         var nodes: [ScriptNotice: Set<String>] = [:]

@@ -11,7 +11,7 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
     package var nodes: [Node]
     /// Affected workloads come first, by descending downtime. The rest is sorted by namespace and name.
     package var workloads: [Workload]
-    /// The requested nodes that were skipped.
+    /// The nodes that the user selected for the run, but that were skipped.
     package var leftOut: [SkippedNodeEntry]
     /// Every node that turned NotReady during the run.
     package var nodesNotReady: [NotReadyPeriod]
@@ -74,16 +74,17 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
         package var outOfService: Double
         /// Seconds from the cordon to the end of the drain.
         package var drain: Double
-        /// Seconds from the end of the drain until the node was verified. Includes `reboot` and `verify`.
+        /// The seconds of the node's maintenance: from the end of the drain until the node passed its checks. Includes
+        /// `reboot` and `verify`.
         package var service: Double
-        /// Seconds from the reboot command to the end of its step.
+        /// Seconds from the reboot command to the end of the playbook step that rebooted the node.
         package var reboot: Double
-        /// Seconds from the end of the last step until the node was verified.
+        /// Seconds from the end of the last playbook step until the node passed its checks.
         package var verify: Double
-        /// Seconds from the verification to the uncordon.
+        /// Seconds from when the node passed its checks until it was uncordoned.
         package var `return`: Double
-        /// Seconds from the uncordon until the wave's workloads were as healthy as before. Not included in
-        /// `outOfService`.
+        /// Seconds from the uncordon until the workloads affected by the wave were as healthy as before the wave. Not
+        /// included in `outOfService`.
         package var recovery: Double
         /// The number of pods that were evicted from the node.
         package var evictions: Int
@@ -109,9 +110,10 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
         package var budgets: [String]
         /// The time in which any PDB of the workload had fewer healthy pods than it requires.
         package var secondsBelowBudget: Double
-        /// The time in which the workload wanted pods but had no healthy one.
+        /// The seconds in which the workload had no healthy pod, although its desired number of pods was above zero.
         package var secondsDown: Double
-        /// The time in which the workload could not be observed, counted from its first observation.
+        /// The seconds in which the workload's health could not be observed. Time before its first observation is not
+        /// included.
         package var secondsUnobserved: Double
         package var outages: Int
         /// True if the end of the workload's last outage was not observed.
@@ -123,7 +125,8 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
     /// Outages and PDB violations that began before the run's first cordon, so the run did not cause them. Their time
     /// is still included in the report's figures for each workload, and in the totals.
     package struct PreexistingDowntime: Hashable, Sendable, Codable {
-        /// The workloads that were down, as `NAMESPACE/NAME`, by descending downtime.
+        /// The workloads that were already down before the run's first cordon, as `NAMESPACE/NAME`, by descending
+        /// downtime.
         package var workloads: [String]
         /// The seconds of the PDB violations that began before the run's first cordon, summed over all workloads.
         package var secondsBelowBudget: Double

@@ -1,7 +1,7 @@
 package import Planning
 package import Rollout
 
-/// A requested node that got no maintenance, because the plan or the run skipped it.
+/// A node that the user selected for maintenance, but that the plan or the run skipped.
 package struct SkippedNodeEntry: Hashable, Sendable, Codable {
     package var node: String
     /// The reason why the node was skipped, in one line.

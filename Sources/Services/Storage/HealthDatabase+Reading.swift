@@ -13,8 +13,9 @@ extension HealthDatabase {
             // If nothing was observed during the requested time range, do not use the observations before and after the
             // range either.
             let around = record.spans.isEmpty ? [] : all
-            // Include the last observed period before the requested time range. If the range starts with a gap in the
-            // observations, objects from that period are assumed to exist during the gap.
+            // Also load the last observed period before the requested time range. The range may start with a time in
+            // which nothing was observed. The workloads and nodes from the earlier period are assumed to still exist in
+            // that time.
             let before = all.filter { !$0.isEmpty && $0.end <= window.start }.max { $0.end < $1.end }
             let near = record.spans.isEmpty ? [] : [before].compactMap(\.self) + record.spans
             let shared = all.overlaps

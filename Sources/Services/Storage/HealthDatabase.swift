@@ -1,6 +1,7 @@
 import GRDB
 
-/// The SQLite file with the health data that a long-running observer records. The file is next to the journal.
+/// The SQLite file with the health data that a long-running process, such as `evenkeel watch`, records. The file is in
+/// the same folder as the journal.
 ///
 /// The file is separate from the journal, so that writes to one never wait for the other. Either file can be deleted on
 /// its own.

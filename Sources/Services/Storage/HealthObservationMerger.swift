@@ -1,18 +1,20 @@
 import Availability
 import ClusterModel
 
-/// Merges the health observations of two computers. Without extra rows, the last value from one computer would seem to
-/// last into a period that the other computer observed.
+/// Merges the health observations of two computers into one history.
 ///
-/// When an observer starts again, it writes no row if the value equals its own last value. In the merged history, the
-/// previous row may come from the other computer and have a different value. So an extra row is needed at that start.
+/// A computer stores a row only when a value differs from its own last value. Example: computer A sees 3 healthy pods,
+/// later B sees 2, and later A sees 3 again. A stores no new row, so the merged history would wrongly stay at 2. The
+/// merger therefore adds an extra row at the time when A starts observing again.
 struct HealthObservationMerger {
-    /// The start times of all observed periods, the earliest first. A start is omitted if the other computer was
-    /// already observing at that time, because both saw the same values.
+    /// The times at which either of the two merged computers started to observe the cluster, the earliest first. A
+    /// start is omitted if the other computer was already observing at that time, because both saw the same values.
     private let begins: [(at: Instant, isKept: Bool)]
 
+    /// Prepares the merge from the periods in which each of the two computers observed the cluster.
+    ///
     /// - Parameters:
-    ///   - existing: the observed periods that the file already has.
+    ///   - existing: the observed periods that the database already has.
     ///   - imported: the observed periods of the imported history.
     init(existing: [TimeRange], imported: [TimeRange]) {
         guard !existing.isEmpty, !imported.isEmpty else {
@@ -36,16 +38,17 @@ struct HealthObservationMerger {
     /// True if no extra rows are needed for the merge, because only one of the two computers has observed anything.
     var isEmpty: Bool { begins.isEmpty }
 
-    /// Returns the extra rows that the merged history needs for one observed object, such as a workload or a node.
+    /// Returns the rows to add for one workload, node or other object when the histories of two computers are merged.
+    /// Each row gives the object's value at a time when one of the computers started observing.
     func extraRows(existing: HealthTimeline, imported: HealthTimeline) -> [HealthTimeline.DataPoint] {
-        // Of two rows with the same time, the existing one wins.
+        // If an existing row and an imported row have the same time, the existing row is kept.
         let common = HealthTimeline(imported.steps + existing.steps)
         var rows: [HealthTimeline.DataPoint] = []
         for begin in begins {
             guard var present = common.step(at: begin.at) else { continue }
             if let last = rows.last, last.at > present.at { present = last }
-            // Each observed period begins with a list of all objects. So if the observing computer has no row for this
-            // object, the object did not exist at that time.
+            // Take the object's value from the computer that started observing at this time. A computer lists all
+            // objects when it starts. So if it has no row for this object, the object did not exist at that time.
             let own = (begin.isKept ? existing : imported).step(at: begin.at)
             let (healthy, wanted) = (own?.healthy ?? 0, own?.wanted ?? 0)
             if present.at == begin.at || present.healthy == healthy && present.wanted == wanted { continue }

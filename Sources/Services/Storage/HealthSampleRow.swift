@@ -18,7 +18,7 @@ enum HealthSampleRow {
         ]
     }
 
-    /// Decodes a row. Nil if its names cannot be parsed.
+    /// Decodes a database row into a health sample. Nil if the object names in the row cannot be parsed.
     static func sample(_ row: Row) -> RunHealthSample? {
         guard let subject = subject(kind: row["kind"], name: row["subject"]) else { return nil }
         let names = (row["workloads"] as String).split(separator: ",")

@@ -2,7 +2,7 @@ import GRDB
 
 /// The reason why a journal, or the database of health observations, cannot be read or written.
 package enum HistoryError: Error, Hashable, Sendable {
-    /// There is no file to read.
+    /// The database file does not exist or is empty, so no run has been recorded.
     case noRuns(file: String)
     /// A newer release of Evenkeel has written the file.
     case newerSchema(file: String)

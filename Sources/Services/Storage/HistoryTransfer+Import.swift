@@ -12,8 +12,9 @@ extension HistoryTransfer {
         case newer(version: Int)
         case badLine(Int)
         case truncated(after: Int)
-        /// The run cannot be merged with the journal's own entries. Two computers executed the run, and the export of
-        /// an older release does not show which computer wrote which entry.
+        /// The exported run cannot be merged with the entries that the journal already has for it. Two computers
+        /// executed the run. The export comes from an older Evenkeel release, so it does not show which computer wrote
+        /// which entry.
         case mixed(run: String)
 
         package var description: String {

@@ -58,8 +58,8 @@ extension HistoryTransfer {
             }
             let id = known ?? db.lastInsertedRowID
             for span in probe.spans {
-                // An earlier export may have contained the same up or down period while it was still going on. Keep the
-                // later end time.
+                // The database may already have this up or down period, from an export that was made before the period
+                // ended. In that case, keep the later end time.
                 try db.execute(
                     sql: """
                         INSERT INTO probe_spans VALUES (?, ?, ?, ?, ?)

@@ -16,7 +16,8 @@ enum JournalSchema {
     /// Rejects files of other programs and of newer releases.
     static func check(_ db: Database, file: String) throws {
         let id = try Int32.fetchOne(db, sql: "PRAGMA application_id") ?? 0
-        // A process that crashed early may have created only the table of migrations.
+        // Count the tables other than the table of migrations. If an Evenkeel process crashed just after creating the
+        // file, only the table of migrations may exist.
         let others = "SELECT count(*) FROM sqlite_master WHERE tbl_name <> 'grdb_migrations'"
         let tables = try Int.fetchOne(db, sql: others) ?? 0
         guard id == applicationID || (id == 0 && tables == 0) else { throw HistoryError.foreignFile(file: file) }
@@ -28,9 +29,9 @@ enum JournalSchema {
         try db.execute(sql: "ALTER TABLE events ADD COLUMN seal INTEGER")
     }
 
-    /// Creates the tables that record which journal executed a run in which period. Each journal has its own ID and
-    /// counts the periods that it has begun. If the count is higher than the number of stored periods, a run was
-    /// deleted.
+    /// Creates the tables that record which computer executed a run in which period. A computer is identified by the ID
+    /// of its journal. Each journal also counts the periods that it has begun. If this count is higher than the number
+    /// of stored periods, a run was deleted.
     private static func createOwnerships(_ db: Database) throws {
         try db.execute(
             sql: """
@@ -48,8 +49,8 @@ enum JournalSchema {
         )
     }
 
-    /// Creates the tables. A run's intended actions and its events share one sequence of numbers, from 1, so that their
-    /// order is known.
+    /// Creates the tables. A run records two kinds of entry: actions that it is about to perform, and events. Both
+    /// kinds share one sequence of numbers, starting at 1, so that their order is known.
     private static func createTables(_ db: Database) throws {
         try db.execute(
             sql: """

@@ -29,9 +29,11 @@ enum PrivateDatabaseFile {
             }
         }
         try protect(folder, for: path)
-        // SQLite gives its -wal and -shm files the permissions of this file. Never open an existing file here: closing
-        // the descriptor would drop all POSIX locks that this process has on the file. The next process that closes the
-        // database would then delete the write-ahead log while it is still in use.
+        // Create the database file with mode 0600. SQLite gives its -wal and -shm files the same permissions.
+        //
+        // `O_EXCL` ensures that an existing file is never opened here. Closing that descriptor would drop all POSIX
+        // locks that this process has on the file. Without the locks, another process could delete the write-ahead log
+        // while this process still uses it.
         let descriptor = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
         if descriptor >= 0 {
             close(descriptor)

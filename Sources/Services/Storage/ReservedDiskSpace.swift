@@ -3,9 +3,10 @@ import GRDB
 import Support
 import Synchronization
 
-/// Disk space that is reserved next to a journal, so that outcomes can still be recorded when the disk is full.
+/// A file that reserves disk space next to a journal. So the results of a run's actions can still be recorded when the
+/// disk is full.
 ///
-/// The reserve is a file. It is deleted when a write finds the disk full, and created again as soon as it fits.
+/// The file is deleted when a write finds the disk full. It is created again as soon as there is enough space.
 final class ReservedDiskSpace: Sendable {
     private static let size = 1 << 20
     private static let suffix = ".reserve"
@@ -13,7 +14,9 @@ final class ReservedDiskSpace: Sendable {
     private let file: String
     private let isComplete = Mutex(false)
 
-    /// - Parameter record: the file that the space is reserved for.
+    /// Determines the path of the file that reserves the disk space. Does not create that file yet.
+    ///
+    /// - Parameter record: the path of the journal file that the space is reserved for.
     init(for record: String) { file = record + Self.suffix }
 
     /// True if no disk space is reserved now, because the reserve file was deleted or did not fit on the disk.
@@ -27,7 +30,7 @@ final class ReservedDiskSpace: Sendable {
         }
     }
 
-    /// Frees the reserved space. Returns false if there was no reserve.
+    /// Frees the reserved disk space by deleting the file. Returns false if no space was reserved.
     func release() -> Bool {
         isComplete.withLock { isComplete in
             isComplete = false

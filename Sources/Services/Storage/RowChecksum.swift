@@ -27,7 +27,7 @@ struct EventRowWriter {
 
     init() {}
 
-    /// Continues after the last stored event of the run.
+    /// Creates a writer that continues the sequence numbers and checksums after the run's last stored event.
     init(after run: String, _ db: Database) throws {
         let last = "SELECT sequence, seal FROM events WHERE run = ? ORDER BY sequence DESC LIMIT 1"
         guard let row = try Row.fetchOne(db, sql: last, arguments: [run]) else { return }

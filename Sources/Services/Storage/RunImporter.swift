@@ -35,8 +35,8 @@ struct RunImporter {
         (ownership.adopted, ownership.adoptedAt, ownership.adoptedFrom) = (run.sequence ?? 0, run.ended, run.from)
         let known = try RunOwnership.all(of: id, db)
         if run.term == nil, let present = known.first(where: { $0.key == id }) {
-            // An export of an older release does not say which computer wrote the run's entries. The entries may be the
-            // same ones that the journal already has, so compare them.
+            // An export from an older Evenkeel release does not say which computer wrote the run's entries. The journal
+            // already has entries for this run, so accept the export only if its entries are the same.
             guard try isSame(lines, as: present.key, db) else { throw HistoryTransfer.ImportError.mixed(run: id) }
             ownership.id = present.id
         }
@@ -67,8 +67,8 @@ struct RunImporter {
         }
     }
 
-    /// The prefix for made-up `RunOwnership` IDs. Exports of older releases have no such IDs, which identify the period
-    /// in which one computer executed a run.
+    /// The prefix for the `RunOwnership` IDs that the import makes up. Such an ID identifies the period in which one
+    /// computer executed a run. Exports from older Evenkeel releases do not contain these IDs.
     private static let legacyPrefix = "earlier"
 
     private func insert(_ lines: [HistoryTransfer.ExportLine], under key: String, _ db: Database) throws {
@@ -86,8 +86,8 @@ struct RunImporter {
         }
     }
 
-    /// True if the exported events equal the journal's events under `key`. Only sequence numbers that both have are
-    /// compared.
+    /// True if the exported events equal the events that the journal stores under `key`. An event is compared only if
+    /// its sequence number exists both in the export and in the journal.
     private func isSame(_ lines: [HistoryTransfer.ExportLine], as key: String, _ db: Database) throws -> Bool {
         let rows = try Row.fetchAll(db, sql: "SELECT sequence, event FROM events WHERE run = ?", arguments: [key])
         let known = Dictionary(uniqueKeysWithValues: rows.map { ($0[0] as Int64, $0[1] as String) })
@@ -96,8 +96,9 @@ struct RunImporter {
         }
     }
 
-    /// True if the export has more entries than the journal for the period in which one computer executed the run. The
-    /// journal may have only the shortened events that were stored in the cluster.
+    /// True if the export has more entries than the local journal for `ownership` (the period in which one computer
+    /// executed the run). For another computer's period, the local journal may have only the short summary of events
+    /// that was stored in the cluster.
     private func hasMoreEntries(
         _ lines: [HistoryTransfer.ExportLine],
         than ownership: RunOwnership,
@@ -111,7 +112,8 @@ struct RunImporter {
     }
 }
 
-/// Compares two pairs in order, with `false` before `true`.
+/// Compares two pairs by their first element, where `true` is greater than `false`. If the first elements are equal,
+/// compares the numbers.
 private func > (left: (Bool, Int64), right: (Bool, Int64)) -> Bool {
     left.0 == right.0 ? left.1 > right.1 : left.0
 }

@@ -8,7 +8,9 @@ import Support
 package struct RunLock: ~Copyable {
     private let descriptor: Int32
 
-    /// - Parameter journal: the journal file. The lock file is next to it.
+    /// Acquires the lock for a journal. Throws if another process holds the lock.
+    ///
+    /// - Parameter journal: the path of the journal file. The lock file is next to it.
     package init(journal: String) throws {
         let path = journal + ".lock"
         descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
@@ -39,8 +41,9 @@ package struct RunLock: ~Copyable {
         return processID(descriptor)
     }
 
-    /// Acquires the lock with a few retries, because a process that only checks the lock also holds it for a moment.
-    /// The blocking pauses take 80 ms in total, which is harmless before the run starts.
+    /// Acquires the lock with a few retries. Retries are needed because a process that only checks the lock also holds
+    /// it for a moment. The sleeps between retries block the thread for 80 ms in total, which is harmless before the
+    /// run starts.
     private static func acquire(_ descriptor: Int32) -> Bool {
         for attempt in 1...5 {
             if flock(descriptor, LOCK_EX | LOCK_NB) == 0 { return true }

@@ -1,27 +1,29 @@
 import GRDB
 
-/// The period in which one computer, with its journal, executed a run. The period begins when that computer starts the
-/// run or takes it over, and ends when another computer takes over.
+/// The period in which one computer executed a run and wrote it to its own journal. The period begins when that
+/// computer starts the run or takes it over, and ends when another computer takes over.
 ///
-/// Another journal never changes the entries of this period. The whole history of a run is the sequence of these
+/// Another computer never changes the entries of this period. The whole history of a run is the sequence of these
 /// periods.
 struct RunOwnership: Hashable {
-    /// Identifies this period of execution: the journal's ID and a number that the journal counts up, for example
-    /// `9f3a…/7`.
+    /// Identifies this period, in which one computer executed a run. Consists of the ID of that computer's journal and
+    /// a counter, for example `9f3a…/7`.
     var id: String
     var run: String
-    /// The value of the `run` column under which this period's journal entries are stored. The current period uses the
-    /// run's own ID.
+    /// The value of the `run` column in the journal entries that this computer wrote for the run. For the computer that
+    /// executed the run last, the value is the run's own ID.
     var key: String
-    /// The sequence number of the last entry that was copied from the cluster when this computer took the run over. 0
-    /// for the computer that started the run.
+    /// When a computer takes a run over from another computer, it copies the run's earlier events from the cluster.
+    /// This is the sequence number of the last copied event. 0 for the computer that started the run.
     var adopted: Int64 = 0
-    /// The entries that were copied when this computer took the run over are complete up to this time, in milliseconds.
+    /// When a computer takes a run over, it copies the run's earlier events from the cluster. The copy is complete up
+    /// to this time, in milliseconds.
     var adoptedAt: Int64?
-    /// The ID of the previous period, in which another computer executed the run before the takeover.
+    /// The ID of the previous `RunOwnership`: the period in which another computer executed the run, before this
+    /// computer took the run over.
     var adoptedFrom: String?
 
-    /// The two parts of `id`: the journal's ID, and the number of this period of execution within that journal.
+    /// The two parts of `id`: the ID of a journal, and the serial number that the journal gave to this `RunOwnership`.
     var idParts: (record: String, number: Int)? {
         let parts = id.split(separator: "/")
         return parts.count == 2 ? Int(parts[1]).map { (String(parts[0]), $0) } : nil
@@ -53,15 +55,16 @@ extension RunOwnership {
         )
     }
 
-    /// Creates the record of a new period in which this journal executes a run, with the journal's next number.
+    /// Creates a new `RunOwnership`, for the period in which this computer now executes the run. Its ID gets the
+    /// journal's next serial number.
     static func next(of run: String, key: String, _ db: Database) throws -> RunOwnership {
         try db.execute(sql: "UPDATE records SET terms = terms + 1 WHERE is_own")
         let sql = "SELECT id || '/' || terms FROM records WHERE is_own"
         return RunOwnership(id: try String.fetchOne(db, sql: sql) ?? "", run: run, key: key)
     }
 
-    /// Moves the entries of the run's current period of execution to a separate key. A new period can then store its
-    /// entries under the run's ID.
+    /// Moves the journal entries that are stored under the run's ID to a separate key. The next computer that executes
+    /// the run can then store its own entries under the run's ID.
     static func archiveCurrent(_ run: String, _ db: Database) throws {
         let sql = "SELECT * FROM terms WHERE key = ?"
         guard var term = try Row.fetchOne(db, sql: sql, arguments: [run]).map(RunOwnership.init) else { return }
@@ -75,7 +78,8 @@ extension RunOwnership {
 
     static func key(for term: RunOwnership) -> String { "\(term.run) \(term.id)" }
 
-    /// Copies the run's row to a new key, because every entry must refer to a row in `runs`.
+    /// Copies the run's row in the table `runs` to a new key. Journal entries can be stored under that key only if
+    /// `runs` has a row for it.
     static func copyRun(_ run: String, to key: String, _ db: Database) throws {
         let columns = "started_at, started_by, cluster, plan"
         let sql = "INSERT OR IGNORE INTO runs (id, \(columns)) SELECT ?, \(columns) FROM runs WHERE id = ?"
@@ -83,27 +87,29 @@ extension RunOwnership {
     }
 }
 
-/// The sequence of periods in which different computers executed one run. For each period, has the range of journal
-/// entries that belongs to the run's history.
+/// The sequence of periods in which different computers executed one run. For each period, the chain lists the range of
+/// journal entries that belongs to the run's history.
 struct RunOwnershipHistory {
     struct JournalEntryRange: Hashable {
         var key: String
-        /// Entries up to this sequence number are skipped. They were copied from the computers that executed the run
-        /// earlier.
+        /// Entries up to this sequence number are skipped when the run's history is read. They are only copies of
+        /// entries from the computers that executed the run earlier.
         var after: Int64
         /// The time when the next computer took the run over. Nil for the last computer that executed the run.
         var until: Int64?
     }
 
     private(set) var parts: [JournalEntryRange] = []
-    /// Earlier periods of execution from which only the health samples are read. Set only if the last period is a copy
-    /// of the events with which another computer ended the run. Such a copy has no samples.
+    /// Ranges of journal entries from which only the health samples are read. Set only if another computer ended the
+    /// run, and this journal has just a copy of that computer's events. The copy has no health samples, so the samples
+    /// come from these earlier ranges.
     private(set) var sampleOnlyParts: [JournalEntryRange] = []
     /// The ID of the last period in which a computer executed the run.
     private(set) var lastOwnershipID: String?
 
-    /// Describes one period in which a computer executed the run. Has the time of the last entry, and whether that
-    /// computer wrote any entry besides those copied at the takeover.
+    /// Summarizes the journal entries of one period in which a computer executed the run. `last` is the time of the
+    /// last entry. `hasOwn` is true if the computer wrote entries itself, besides those that it copied when it took the
+    /// run over.
     private struct LastJournalEntry {
         var last: Int64
         var hasOwn: Bool
@@ -129,8 +135,8 @@ struct RunOwnershipHistory {
     }
 
     private static func last(of terms: [RunOwnership], _ extents: [String: LastJournalEntry]) -> RunOwnership? {
-        // Find the periods of execution that a later takeover has replaced. A takeover replaces the earlier period only
-        // if the new computer has written entries of its own.
+        // Find the periods after which another computer has continued the run. A takeover counts only if the new
+        // computer has written journal entries of its own.
         let passed = Set(terms.filter { extents[$0.id]?.hasOwn == true }.compactMap(\.adoptedFrom))
         let candidates = terms.filter { !passed.contains($0.id) }
         return candidates.max { left, right in

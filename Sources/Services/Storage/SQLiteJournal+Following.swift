@@ -15,7 +15,8 @@ package struct JournalPosition: Hashable, Sendable {
 
 /// The entries that a run has recorded since the last read.
 package struct JournalTail: Sendable {
-    /// True if this is the whole run from its beginning, and replaces everything that was read before.
+    /// True if the entries are the whole run from its beginning. The reader must then discard everything that it has
+    /// read before.
     package var isFromStart: Bool
     package var events: [RecordedEvent]
     /// The new health samples. If the run is read from its beginning, only the last sample of each workload and PDB.

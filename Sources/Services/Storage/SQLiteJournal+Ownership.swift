@@ -11,13 +11,13 @@ extension SQLiteJournal: TransferableRunJournal {
         }
     }
 
-    /// Takes a run over from another computer. Saves the events that are stored in the cluster, and begins a new period
-    /// of execution (`RunOwnership`) for this journal.
+    /// Takes a run over from another computer. Copies the run's events that are stored in the cluster into this
+    /// journal. Then begins a new `RunOwnership`, the period in which this computer executes the run.
     ///
     /// Entries that this journal already has for the run are kept as an earlier period.
     /// - Parameters:
-    ///   - term: the ID of the previous computer's period; nil if that computer did not store one.
-    ///   - instant: the time up to which the events are complete.
+    ///   - term: the ID of the previous computer's `RunOwnership`. Nil if that computer did not store one.
+    ///   - instant: the time up to which the copied events are complete.
     package func takeOver(
         _ run: RunRecord,
         events: [RecordedEvent],
@@ -35,8 +35,8 @@ extension SQLiteJournal: TransferableRunJournal {
         }
     }
 
-    /// Records the end of a run that another computer took over from this journal. The events come from the run state
-    /// in the cluster.
+    /// Records in this journal that another computer has taken a run over and has ended it. The events come from the
+    /// copy of the run's state in the cluster.
     package func recordRemoteEnd(
         _ run: RunRecord,
         events: [RecordedEvent],
@@ -65,7 +65,9 @@ extension SQLiteJournal: TransferableRunJournal {
         return try Bool.fetchOne(db, sql: sql, arguments: [run]) ?? false
     }
 
-    /// - Returns: the sequence number of the last entry.
+    /// Inserts the events into the journal under `key`.
+    ///
+    /// - Returns: the sequence number of the last inserted event.
     private static func insert(
         _ entries: [(entry: RecordedEvent, text: String)],
         key: String,

@@ -62,8 +62,8 @@ extension SQLiteJournal: RunJournal {
 
     package func runs() async throws -> [RunRecord] {
         try await read { db in
-            // Exclude the extra rows in `runs`. They exist only for the other periods in which a computer executed the
-            // same run.
+            // List each run only once. If a run was taken over by another computer, the table `runs` has an extra row
+            // for each earlier period of execution. Exclude these rows.
             let sql = """
                 SELECT runs.* FROM runs LEFT JOIN (\(Self.ownOwnerships)) AS own ON own.key = runs.id
                 WHERE runs.id NOT IN (SELECT key FROM terms WHERE key <> run)
@@ -106,7 +106,7 @@ extension SQLiteJournal: RunJournal {
 
     package func samples(of run: String) async throws -> [RunHealthSample] { try await samples(of: run, named: nil) }
 
-    /// Returns only the samples of these workloads.
+    /// Returns the run's health samples for these workloads only.
     package func samples(of run: String, about workloads: Set<WorkloadID>) async throws -> [RunHealthSample] {
         try await samples(of: run, named: workloads.map(\.description).sorted())
     }
@@ -136,7 +136,9 @@ extension SQLiteJournal: RunJournal {
         }
     }
 
-    /// - Parameter first: entries up to this sequence number are checked, but not returned.
+    /// Reads the events that are stored under `key`, and verifies their checksums.
+    ///
+    /// - Parameter first: events up to this sequence number are verified, but not returned.
     static func events(
         under key: String,
         after first: Int64,
@@ -155,7 +157,8 @@ extension SQLiteJournal: RunJournal {
 
 /// An action that a run was about to perform.
 package struct JournaledPendingEffect: Hashable, Sendable {
-    /// The entry's position in the run's journal. Intended actions and events are numbered together.
+    /// The entry's position in the run's journal. Actions that the run was about to perform share one sequence of
+    /// numbers with the run's events.
     package var sequence: Int64
     package var at: Instant
     package var effect: RunEffect
@@ -199,8 +202,8 @@ extension SQLiteJournal {
         }
     }
 
-    /// Returns the sequence number of the run's last journal entry: an intended action or an event. 0 if the run has no
-    /// entries.
+    /// Returns the sequence number of the run's last journal entry. That entry is either an event, or an action that
+    /// the run was about to perform. 0 if the run has no entries.
     package func lastSequence(of run: String) async throws -> Int64 {
         try await read { db in try Self.lastSequence(of: run, db) }
     }

@@ -4,9 +4,9 @@ import Support
 
 /// The journal of runs in one SQLite file. Several processes may read it while one writes.
 ///
-/// Runs, intended actions and events are synced to disk before a call returns. Health samples are written at once, so
-/// they survive a crash of the process. But samples are only synced with the next event, so a power loss may lose the
-/// last ones.
+/// Runs, events, and actions that a run is about to perform are synced to disk before a call returns. Health samples
+/// are written at once, so they survive a crash of the process. But samples are only synced with the next event, so a
+/// power loss may lose the last ones.
 ///
 /// When the disk is full, 1 MiB of reserved space is freed for the remaining writes; see ``isLowOnSpace``.
 package final class SQLiteJournal: Sendable {
@@ -44,8 +44,9 @@ package final class SQLiteJournal: Sendable {
             try db.execute(sql: "PRAGMA synchronous = FULL")
         }
         try JournalSchema.migrator.migrate(pool)
-        // Detect damaged pages before the first cordon, not during a wave. Use the writing connection: a read-only one
-        // would prevent the final checkpoint of the WAL.
+        // Check the database for damaged pages now, so that damage is found before the first cordon and not during a
+        // wave. Use the writing connection: a read-only one would prevent the final checkpoint of the write-ahead log
+        // (WAL).
         let verdict = try pool.writeWithoutTransaction { try String.fetchOne($0, sql: "PRAGMA quick_check(1)") }
         guard verdict == "ok" else { throw HistoryError.damaged(file: path) }
         reserve.fill()
@@ -62,7 +63,7 @@ package final class SQLiteJournal: Sendable {
             let isReady = try queue.read { db in
                 try JournalSchema.check(db, file: path)
                 if try JournalSchema.migrator.hasCompletedMigrations(db) { return true }
-                // A process that crashed early has left a file without a `runs` table.
+                // The file has no `runs` table if the process that created it crashed before creating the tables.
                 guard try db.tableExists("runs") else { throw HistoryError.noRuns(file: path) }
                 return false
             }
@@ -144,8 +145,8 @@ extension SQLiteJournal {
         tryOrLog { try db.execute(sql: "PRAGMA wal_checkpoint(PASSIVE)") }
     }
 
-    /// True if the disk is so full that the journal cannot reserve its spare space. The next few entries still fit, but
-    /// a long run would not.
+    /// True if the disk is so full that the journal cannot keep disk space in reserve for emergencies. The next few
+    /// entries still fit, but the entries of a long run would not.
     package var isLowOnSpace: Bool { reserve?.isSpent ?? false }
 
     func read<Value: Sendable>(_ body: @escaping @Sendable (Database) throws -> Value) async throws -> Value {

@@ -5,7 +5,8 @@ import Support
 /// clusters with the same name.
 package struct ClusterIdentity: Sendable {
     package var name: String
-    /// The cluster's unique ID. Nil if the user may not read the ID, or if it was not requested.
+    /// The cluster's unique ID. Nil if the user has no permission to read the ID, or if Evenkeel did not ask the
+    /// cluster for it.
     package var identity: String?
 
     package init(_ name: String, identity: String? = nil) {
@@ -30,9 +31,9 @@ package enum StateFolder {
 
     package static func drains(beside file: String) -> String { folder(of: file) + "/" + drains }
 
-    /// Returns the journal file for this cluster.
+    /// Returns the path of the journal file for this cluster.
     ///
-    /// - Throws: ``UserError`` if the given folder has the runs of another cluster.
+    /// - Throws: ``UserError`` if the state folder `state` has the runs of another cluster.
     package static func file(state: String?, cluster: ClusterIdentity) throws -> String {
         if let state {
             try requireIdentity(cluster.identity, of: state)
@@ -46,7 +47,8 @@ package enum StateFolder {
         return "\(folder)-\(own.prefix(8))/\(journal)"
     }
 
-    /// Returns the journal of the given folder or, without one, the journals of all clusters. The files need not exist.
+    /// Returns the path of the journal in the state folder `state`. If `state` is nil, returns the journal paths of all
+    /// clusters. The files need not exist.
     package static func journals(state: String?) -> [String] {
         if let state { return ["\(state)/\(journal)"] }
         return (tryOrLog { try FileManager.default.contentsOfDirectory(atPath: root) } ?? []).sorted().map {
@@ -56,7 +58,8 @@ package enum StateFolder {
 
     /// Writes the cluster's identity into the journal's folder, unless the folder already has one.
     package static func claim(_ file: String, for identity: String?) throws {
-        // Older releases made this file readable for other users.
+        // Restrict the file with the cluster's identity to its owner. Older Evenkeel releases made it readable for
+        // other users.
         chmod("\(folder(of: file))/\(identityFile)", 0o600)
         guard let identity, self.identity(of: folder(of: file)) == nil else { return }
         try write(Data((identity + "\n").utf8), as: identityFile, beside: file)
@@ -77,6 +80,8 @@ package enum StateFolder {
         }
     }
 
+    /// Checks that the state folder belongs to the cluster with this identity.
+    ///
     /// - Throws: ``UserError`` if the folder has the runs of another cluster.
     package static func requireIdentity(_ identity: String?, of folder: String) throws {
         guard let identity, let present = self.identity(of: folder), present != identity else { return }
@@ -94,9 +99,10 @@ package enum StateFolder {
         URL(fileURLWithPath: file).deletingLastPathComponent().path
     }
 
-    /// Returns the journal to report from: that of the given folder, of the named cluster, or of the only cluster.
+    /// Returns the journal from which a report is made. Uses the state folder `state` if it is set, and otherwise the
+    /// folder of the named `cluster`. If both are nil, uses the only cluster that has a folder.
     ///
-    /// - Throws: ``UserError`` if nothing was ever recorded there.
+    /// - Throws: ``UserError`` if nothing was ever recorded in that folder.
     package static func existing(state: String?, cluster: String?) throws -> String {
         if let state { return try recorded(in: state, "correct --state-dir") }
         let all = (tryOrLog { try FileManager.default.contentsOfDirectory(atPath: root) } ?? []).sorted()
@@ -123,8 +129,8 @@ package enum StateFolder {
         return "\(root)/\(only)/\(journal)"
     }
 
-    /// True if anything is recorded in the folder. The journal file alone does not show that: a run that was refused at
-    /// its start leaves an empty journal.
+    /// True if anything is recorded in the folder. It is not enough that the journal file exists, because a run that
+    /// was refused at its start leaves an empty journal.
     private static func isUsed(_ folder: String) -> Bool {
         if [drains, observations].contains(where: { FileManager.default.fileExists(atPath: "\(folder)/\($0)") }) {
             return true
@@ -147,7 +153,9 @@ package enum StateFolder {
         throw UserError("nothing is recorded in \(folder): \(fix)\(otherHomeHint)")
     }
 
-    /// - Throws: if the journal file does not exist.
+    /// Checks that the journal file exists.
+    ///
+    /// - Throws: ``UserError`` if the file does not exist.
     package static func require(_ file: String) throws {
         guard FileManager.default.fileExists(atPath: file) else {
             throw UserError(
@@ -157,8 +165,8 @@ package enum StateFolder {
         }
     }
 
-    /// A hint for error messages: the account's own home folder has recorded runs, but `$HOME` names another folder.
-    /// This happens with sudo and in containers. Empty if there are no such runs.
+    /// A hint for error messages, for the case that `$HOME` is not the user account's real home folder. This happens
+    /// with sudo and in containers. The hint says that the real home folder has recorded runs. Empty if it has none.
     private static var otherHomeHint: String {
         let other = "\(NSHomeDirectory())/.local/state/evenkeel"
         let files = FileManager.default

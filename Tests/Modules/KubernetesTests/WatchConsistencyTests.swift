@@ -4,8 +4,8 @@ import Testing
 
 @testable import Kubernetes
 
-/// Compares two methods of building a cluster: `WatchEventMapper` applies changes, and `ObjectCollector` reads all
-/// objects at once.
+/// Compares two methods of building a cluster: `WatchEventMapper` applies changes, and `KubernetesObjectCollector`
+/// reads all objects at once.
 struct WatchConsistencyTests {
     @Test(arguments: 1...UInt64(TestThoroughness.cases(10, of: 100)))
     func `after every change, the watched cluster equals a freshly listed one`(seed: UInt64) throws {

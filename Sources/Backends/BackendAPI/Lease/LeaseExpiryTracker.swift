@@ -10,8 +10,8 @@ final class LeaseExpiryTracker: Sendable {
     enum LeaseStatus: Hashable, Sendable {
         /// The Lease has no holder, or its holder is gone.
         case free
-        /// By its timestamps, the Lease has expired. But the holder's clock may be wrong, so the Lease must be watched
-        /// a little longer for a renewal.
+        /// According to its timestamps, the Lease has expired. But the timestamps come from the holder's clock, which
+        /// may be wrong. So Evenkeel must watch the Lease a little longer, to see whether the holder still renews it.
         case possiblyExpired
         /// The holder still renews the Lease.
         case taken
@@ -22,8 +22,8 @@ final class LeaseExpiryTracker: Sendable {
         var since: Instant
         /// True if the holder has renewed the Lease since this process first read the Lease.
         var isAlive: Bool
-        /// True if the Lease had expired long before this process first read it. Such a long time cannot be clock skew,
-        /// so the Lease can be taken without waiting for a renewal.
+        /// True if the Lease had expired long before this process first read it. Clock skew cannot explain such a long
+        /// time. So this process may take the Lease at once, without watching whether the holder still renews it.
         var isLongGone: Bool
     }
 

@@ -8,8 +8,10 @@ package final class LeaseManager: Sendable {
     private let expiryTracker = LeaseExpiryTracker()
     private let renewal = LeaseRenewal()
 
-    /// - Parameter freshness: how long the client may write after it has confirmed that it holds the Lease. If nil, the
-    ///   Lease is read before each write.
+    /// Creates the manager of the cluster's Lease for one client.
+    ///
+    /// - Parameter freshness: how long the client may write to the cluster after it has confirmed that it holds the
+    ///   Lease. If nil, the Lease is read before each write.
     package init(time: any WallClock, freshness: Duration? = nil) {
         (self.time, fence) = (time, LeaseWriteGuard(freshness: freshness))
     }
@@ -28,7 +30,10 @@ package final class LeaseManager: Sendable {
         }
     }
 
-    /// - Returns: nil if another holder has the Lease but seems to be gone. The caller must then try again.
+    /// Makes one attempt to acquire or renew the Lease for `holder`.
+    ///
+    /// - Returns: nil if another holder has the Lease, but the Lease seems to have expired. The caller must then try
+    ///   again.
     private func tryAcquire(
         for holder: String,
         _ duration: Duration,
@@ -95,7 +100,7 @@ package final class LeaseManager: Sendable {
             throw ClusterAPIError.fenced(by: current)
         case .expired(let holder, let duration):
             let outcome = try await renewal.once {
-                // Another task may have renewed the Lease in the meantime.
+                // Skip the renewal if a concurrent task of this process has renewed the Lease in the meantime.
                 if case .confirmed = self.fence.state(at: self.time.now) { return .held }
                 return try await self.acquire(for: holder, duration, in: store)
             }
@@ -104,8 +109,8 @@ package final class LeaseManager: Sendable {
     }
 }
 
-/// Renews an expired Lease only once, however many writes wait for it. Concurrent renewals would conflict with each
-/// other.
+/// Lets all writes that wait for an expired Lease share one renewal of the Lease. Concurrent renewals would conflict
+/// with each other.
 private actor LeaseRenewal {
     private var running: Task<LeaseAcquisitionResult, any Error>?
 
@@ -120,8 +125,8 @@ private actor LeaseRenewal {
     }
 }
 
-/// A cluster backend that only has to read and write its Lease. `LeaseManager` provides the logic for acquiring,
-/// renewing and checking the Lease.
+/// A cluster backend that implements only the reading and writing of its Lease. `LeaseManager` provides the logic for
+/// acquiring, renewing and checking the Lease.
 package protocol LeaseCapableBackend: ClusterBackend {
     var lease: LeaseManager { get }
     var leaseStore: any LeaseStore { get }
@@ -143,6 +148,7 @@ extension LeaseCapableBackend {
         try await lease.clear(of: holder, in: leaseStore)
     }
 
-    /// Must be called before every write; see ``LeaseManager/require(in:)``.
+    /// Confirms that this run still holds the cluster's Lease. Must be called before every write to the cluster; see
+    /// ``LeaseManager/require(in:)``.
     package func requireLease() async throws { try await lease.require(in: leaseStore) }
 }

@@ -12,17 +12,18 @@ package struct LeaseRecord: Hashable, Sendable {
         (self.holder, self.acquired, self.renewed, self.duration) = (holder, acquired, renewed, duration)
     }
 
-    /// Creates the record that `holder` writes to replace the record `last`.
+    /// Creates the Lease record that `holder` writes to replace the previous record, `last`.
     ///
-    /// A new holder always gets a later acquire time than the previous holder, even with clock skew. So if two runs
-    /// both claim the Lease, the run with the earlier acquire time has lost it.
+    /// A new holder always gets a later acquire time than the previous holder, even with clock skew. So the acquire
+    /// times show the order of the holders. If two runs both believe that they hold the Lease, the run with the earlier
+    /// acquire time has lost it.
     init(takenBy holder: String, after last: LeaseRecord?, for duration: Duration, at now: Instant) {
         let later = last?.acquired.map { max(now, $0 + .milliseconds(1)) } ?? now
         let acquired = last?.holder == holder ? last?.acquired ?? now : later
         self.init(holder: holder, acquired: acquired, renewed: now, duration: max(duration, .seconds(1)))
     }
 
-    /// Returns the Lease as a lock. Nil if the Lease is free.
+    /// Converts the Lease record to a `ClusterLock`. Nil if the Lease is free.
     func lock(at now: Instant) -> ClusterLock? {
         if holder.isEmpty { return nil }
         return ClusterLock(holder: holder, acquired: acquired, renewed: renewed, duration: duration, at: now)
@@ -31,7 +32,7 @@ package struct LeaseRecord: Hashable, Sendable {
 
 /// Reads and writes the Lease in one orchestrator. ``LeaseManager`` decides who may acquire it.
 package protocol LeaseStore: Sendable {
-    /// The data from the last read that a write needs, such as a resource version.
+    /// The data that a read of the Lease returns and that the next write needs, such as a resource version.
     associatedtype Stored: Sendable
 
     /// The current time on a clock that all clients of the Lease share. Nil if there is no such clock.
@@ -40,7 +41,9 @@ package protocol LeaseStore: Sendable {
     /// write wins, so another client may have overwritten the Lease. Nil if the store rejects conflicting writes.
     var recheckDelay: Duration? { get }
 
-    /// - Returns: the Lease, or a nil record if no Lease exists.
+    /// Reads the Lease.
+    ///
+    /// - Returns: the Lease record, which is nil if no Lease exists, and the data that the next write needs.
     func read() async throws -> (terms: LeaseRecord?, stored: Stored)
     func write(_ terms: LeaseRecord, over stored: Stored) async throws
     /// Frees the Lease, so that it has no holder.

@@ -10,7 +10,8 @@ package final class LeaseWriteGuard: Sendable {
         /// Writes are allowed. Either this client has just confirmed that it holds the Lease, or it does not use the
         /// Lease at all.
         case confirmed
-        /// Another holder may have the Lease by now. The client must read the Lease before it writes.
+        /// Another run may have taken the Lease by now. Before this client writes to the cluster, it must read the
+        /// Lease to confirm that it is still the holder.
         case unconfirmed(holder: String)
         /// The Lease has expired, and must be renewed before any write.
         case expired(holder: String, duration: Duration)
@@ -30,16 +31,20 @@ package final class LeaseWriteGuard: Sendable {
     private let freshness: Duration?
     private let heldLease = Mutex<HeldLease?>(nil)
 
+    /// Creates a fence, which blocks this client's writes to the cluster after the client has lost the Lease.
+    ///
     /// - Parameter freshness: how long the client may write after it has confirmed that it holds the Lease. If nil, the
-    ///   client must confirm this before each write.
+    ///   client must confirm that it holds the Lease before each write.
     package init(freshness: Duration? = nil) { self.freshness = freshness }
 
     /// The holder name under which this client holds the Lease. Nil if the client never acquired it, or has lost it.
     package var holder: String? { heldLease.withLock { $0?.newHolder == nil ? $0?.holder : nil } }
     package var isLost: Bool { heldLease.withLock { $0?.newHolder != nil } }
 
+    /// Records that this client has acquired or renewed the Lease under the name `holder`.
+    ///
     /// - Parameters:
-    ///   - duration: nil for a Lease that never expires.
+    ///   - duration: how long the Lease is valid; nil for a Lease that never expires.
     ///   - instant: when the request that acquired or renewed the Lease was sent.
     package func recordAcquired(by holder: String, for duration: Duration?, at instant: Instant) {
         heldLease.withLock {
@@ -58,13 +63,16 @@ package final class LeaseWriteGuard: Sendable {
         }
     }
 
+    /// Records that this client has lost the Lease.
+    ///
     /// - Parameter holder: the new holder; empty if the Lease is free now.
     package func recordLost(to holder: String) {
         heldLease.withLock { $0?.newHolder = holder }
     }
 
-    /// Records the Lease holder that a watch event shows. The event may be stale, so a different holder does not prove
-    /// that the Lease is lost. The client then only has to read the Lease again before its next write.
+    /// Records the Lease holder that a watch event shows. The event may be outdated, so a different holder does not
+    /// prove that this client has lost the Lease. A different holder only makes the client read the Lease again before
+    /// its next write.
     package func recordWatchedHolder(_ holder: String) {
         heldLease.withLock { hold in
             if let own = hold?.holder, own != holder { hold?.confirmedAt = .distantPast }
@@ -88,7 +96,7 @@ package final class LeaseWriteGuard: Sendable {
         }
     }
 
-    /// Returns the message of a run that has lost its Lease.
+    /// Returns the error message for a run that has lost its Lease.
     ///
     /// - Parameter holder: the new holder; empty if the Lease is free now.
     package static func lossMessage(to holder: String) -> String {
@@ -98,7 +106,7 @@ package final class LeaseWriteGuard: Sendable {
 }
 
 extension ClusterAPIError {
-    /// The error for a write by a run that has lost its Lease.
+    /// The error that a run gets when it tries to change the cluster after it has lost its Lease.
     package static func fenced(by holder: String) -> ClusterAPIError {
         .refused(LeaseWriteGuard.lossMessage(to: holder))
     }

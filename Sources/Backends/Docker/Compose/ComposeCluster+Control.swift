@@ -11,21 +11,22 @@ extension ComposeCluster: ClusterBackend {
     /// engine twice a second.
     package var notReadyDelay: Duration { .seconds(2) }
 
-    /// Identifies the cluster by the smallest ID among its Docker engines. Nil while a host does not answer, because
-    /// that host may have the smallest ID.
+    /// Returns the cluster's ID, which is the smallest ID among its Docker engines. Nil while any host does not answer,
+    /// because that host may have the smallest ID.
     package func identity() async throws -> String? {
         let ids = await refreshAll().map { $0.info["ID"].text }
         return ids.contains("") ? nil : ids.min()
     }
 
-    /// True if any host is reachable. Compose has no central API.
+    /// True if at least one host is reachable. Compose has no central API server whose readiness could be checked.
     package func isReady() async throws -> Bool { lastStates.contains(where: \.isReachable) }
     package func evictionDelays(on node: String) async throws -> [String] { [] }
 
     // MARK: Following
 
     package func snapshot() async throws -> Cluster {
-        // Ignore errors here: an unreachable load balancer is reported when a host is cordoned.
+        // Ignore errors of this load balancer check. If the load balancer is unreachable, the error is reported later,
+        // when a host is cordoned.
         let isKnown = await tryOrLog { try await isKnownToBalancer() } ?? true
         let remarks =
             isKnown
@@ -96,9 +97,10 @@ extension ComposeCluster: ClusterBackend {
         restartedContainers.withLock { $0.subtract(state.containers.map(\.id)) }
         try await drainInBalancer(link.name, for: owner)
         let wasOurs = state.maintenance?.owner == owner
-        // In two cases, finish the load balancer drain here instead of during an eviction. A host without containers
-        // gets no eviction. And on a repeated cordon, the `balancer.out` command has run again, which can let existing
-        // client sessions back in.
+        // Normally the first eviction finishes the host's drain in the load balancer. In two cases, the cordon must do
+        // so. First, a host without running containers gets no eviction. Second, if the host was already cordoned, the
+        // user's `balancer.out` command has just run again. That command can let clients with a sticky session reach
+        // the host again.
         if wasOurs || running.isEmpty { _ = try await balancer?.finishDraining(link.name) }
         await refresh(link)
         return wasOurs ? .alreadyOurs : .cordoned
@@ -136,7 +138,8 @@ extension ComposeCluster: ClusterBackend {
         }
     }
 
-    /// Stops the container once the load balancer has drained its host. First stops the containers that depend on it.
+    /// Evicts a container: waits until the load balancer has drained its host, and then stops the container. Containers
+    /// that depend on this container are stopped first.
     package func evict(pod: PodID, uid: String) async throws -> EvictionOutcome {
         guard let host = lastStates.first(where: { $0.containers.contains { $0.id == uid } }),
             let link = client(host.name)
@@ -172,8 +175,8 @@ extension ComposeCluster: ClusterBackend {
 
     private func uncordonHost(_ link: ComposeHostClient, cordonedBy owner: String?) async throws -> UncordonOutcome {
         guard let note = try await reachableState(of: link).maintenance else { return .nothingToDo }
-        // Only the run or user that cordoned the host may uncordon it. But once the uncordon has begun, any run or user
-        // may complete it.
+        // Only the run or user that cordoned the host may start to uncordon it. Once the uncordon has begun
+        // (`isReturning`), any run or user may complete it.
         if !note.isReturning, note.owner != owner { return .cordonedByOther(owner: note.owner) }
         try await requireLease(on: link)
         _ = try await link.createMarker(HostMaintenanceMarkers.returnName, [:])
@@ -181,8 +184,8 @@ extension ComposeCluster: ClusterBackend {
         return .uncordoned
     }
 
-    /// Starts the containers whose dependencies are ready. Enables the host in the load balancer once all containers
-    /// that ran before the maintenance are healthy.
+    /// Restarts a host's containers after its maintenance, each one when its dependencies are ready. When all
+    /// containers that ran before the maintenance are healthy, enables the host in the load balancer.
     private func restoreContainers(_ state: ComposeHostState, by link: ComposeHostClient) async throws {
         guard state.isReachable, let note = state.maintenance, note.isReturning else { return }
         let missing = state.missing()
@@ -192,8 +195,8 @@ extension ComposeCluster: ClusterBackend {
         }
         guard missing.all.isEmpty else { return }
         try await balancer?.enable(state.name)
-        // Delete the marker volumes that record the maintenance last. If the process is killed earlier, the next run
-        // finds the markers, and restores the host again.
+        // Empty Docker volumes (markers) record that the host is in maintenance. Delete them as the last step. If
+        // Evenkeel is killed before this step, the next run finds the markers, and restores the host again.
         let names = note.stopped.sorted().map { HostMaintenanceMarkers.stoppedPrefix + $0 }
         for name in names + [HostMaintenanceMarkers.name, HostMaintenanceMarkers.returnName] {
             try await link.write(.DELETE, "/volumes/\(name)", allowing: [404])
@@ -215,7 +218,7 @@ extension ComposeCluster: ClusterBackend {
         let end = time.now + Self.returnTimeout
         while true {
             let returning = await returningHosts()
-            // After a cancellation, the poll reaches no host, so its result must not be used.
+            // Stop if the task was cancelled. A cancelled poll reaches no host, so its result would be wrong.
             try Task.checkCancellation()
             if returning.isEmpty { return }
             for state in returning {

@@ -17,8 +17,8 @@ extension ComposeCluster {
         if fence.holder == holder { await detectLeaseLoss(of: holder) }
         if let newHolder = fence.newHolder(after: holder) { return .heldBy(newHolder, renewed: nil) }
         var taken: [ComposeHostClient] = []
-        // All hosts must record the same start time of the lock, for the whole run. A host that comes back after an
-        // outage gets the time from the other hosts.
+        // The lock volumes on all hosts must record the same start time of the lock, for the whole run. So if the first
+        // reachable host already has a start time, that time replaces this value.
         var since = "\(time.now)"
         for link in reachableClients {
             guard let found = await tryOrLog({ try await recordHolder(holder, since: since, on: link) }) else {
@@ -38,8 +38,8 @@ extension ComposeCluster {
         return .held
     }
 
-    /// The reachable hosts. It is safe to skip an unreachable host: either it already has the lock volume, or no run
-    /// can change it while it is down.
+    /// The clients of the reachable hosts. Locking may safely skip an unreachable host. Either that host already has
+    /// the Docker volume that serves as the lock, or no run can change the host while it is down.
     private var reachableClients: [ComposeHostClient] {
         lastStates.filter(\.isReachable).compactMap { client($0.name) }
     }
@@ -47,21 +47,22 @@ extension ComposeCluster {
     /// Checks that this run still holds the cluster lock, before a host is changed. Does nothing if this process never
     /// took the lock.
     ///
-    /// - Throws: a `ControlError` that names the new holder.
+    /// - Throws: a `ClusterAPIError` that names the new holder.
     func requireLease(on link: ComposeHostClient) async throws {
         if let holder = fence.holder,
             try await link.read("/volumes/\(Self.name)")["Labels"].labels[Self.holderLabel] != holder
         {
-            // A host that was down when this run took the lock has no lock volume. So check on the other hosts whether
-            // the run still holds the lock.
+            // The lock is a Docker volume on each host. A host that was down when this run took the lock has no such
+            // volume. So check on the other hosts whether the run still holds the lock.
             await detectLeaseLoss(of: holder)
         }
         if case .lost(let other) = fence.state(at: time.now) { throw ClusterAPIError.fenced(by: other) }
     }
 
-    /// Creates the lock volume for `holder` on the host, unless the host already has one.
+    /// Creates the empty Docker volume that serves as the cluster lock on this host, with `holder` in its labels. An
+    /// existing lock volume stays unchanged.
     ///
-    /// - Returns: the labels of the host's lock volume, with the actual holder and start time.
+    /// - Returns: the labels of the host's lock volume, with the actual holder and the lock's start time.
     private func recordHolder(
         _ holder: String,
         since: String,

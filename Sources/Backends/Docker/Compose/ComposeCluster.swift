@@ -18,6 +18,8 @@ package final class ComposeCluster: Sendable {
     /// The containers that this process has restarted since their host was last cordoned.
     let restartedContainers = Mutex<Set<String>>([])
 
+    /// Connects to the Docker engines of the Compose hosts, and creates the backend.
+    ///
     /// - Parameters:
     ///   - routes: one connection route to each host's Docker engine, named after the host.
     ///   - addresses: the known addresses, by host name.
@@ -68,7 +70,7 @@ package final class ComposeCluster: Sendable {
         return lastStates
     }
 
-    /// The last known state of each host, in the order of the settings.
+    /// The last known state of each host, in the order in which the settings list the hosts.
     var lastStates: [ComposeHostState] {
         let seen = states.withLock { $0 }
         return clients.map { seen[$0.name] ?? ComposeHostState(name: $0.name, address: addresses[$0.name]) }

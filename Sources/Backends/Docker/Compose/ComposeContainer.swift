@@ -9,7 +9,7 @@ struct ComposeContainer: Hashable, Sendable {
     var service: String
     var number: String
     var isRunning: Bool
-    /// Nil while the container runs, or if it has never run.
+    /// The container's exit code. Nil while the container runs, or if it has never run.
     var exitCode: Int?
     /// True if the container was OOM-killed.
     var ranOutOfMemory = false
@@ -17,14 +17,15 @@ struct ComposeContainer: Hashable, Sendable {
     var image: String
     /// The services of the same project that must be running or healthy before this one starts.
     var dependencies: [String]
-    /// The dependencies with `condition: service_started`, which need not be healthy.
+    /// The services that only need to be running, not healthy, before this container starts (`depends_on` with
+    /// `condition: service_started`).
     var startedDependencies: Set<String>
     var labels: [String: String]
     /// True if a port is published on an address other than loopback.
     var isPublished: Bool
 
-    /// Nil for a container that belongs to no Compose service. Such a container was created without Compose, by
-    /// `compose run`, or by a hook.
+    /// Parses a container from the Docker engine's container list. Nil for a container that belongs to no Compose
+    /// service. Such a container was created without Compose, by `compose run`, or by a hook.
     init?(json: JSONValue) {
         let labels = json["Labels"].labels
         let prefix = "com.docker.compose."
@@ -59,12 +60,12 @@ struct ComposeContainer: Hashable, Sendable {
         return json["Names"].elements.first.map { String($0.text.drop { $0 == "/" }) }
     }
 
-    /// Parses a status such as `Exited (1) 2 hours ago`.
+    /// Extracts the exit code from a container status such as `Exited (1) 2 hours ago`.
     private static func exitCode(_ status: String) -> Int? {
         status.split(separator: "(").dropFirst().first.flatMap { Int($0.prefix { $0 != ")" }) }
     }
 
-    /// Parses a status such as `Up 3 minutes (healthy)`.
+    /// Extracts the health state from a container status such as `Up 3 minutes (healthy)`.
     private static func health(_ status: String) -> Health {
         if status.contains("(healthy)") { return .healthy }
         if status.contains("(unhealthy)") { return .unhealthy }
@@ -76,8 +77,8 @@ struct ComposeContainer: Hashable, Sendable {
     /// The exit codes of a container that was stopped on purpose: a clean exit, SIGINT, SIGKILL or SIGTERM.
     private static let stopExitCodes: Set<Int> = [0, 130, 137, 143]
 
-    /// True if the container crashed. The exit code decides, because the engine does not report who stopped a
-    /// container.
+    /// True if the container crashed, and was not stopped on purpose. Evenkeel infers this from the exit code, because
+    /// the Docker engine does not report who stopped a container.
     var hasFailed: Bool { exitCode.map { ranOutOfMemory || !Self.stopExitCodes.contains($0) } ?? false }
 
     /// A container without a health check counts as healthy as soon as it runs.

@@ -7,11 +7,11 @@ import Support
 actor ComposeHostClient {
     nonisolated let name: String
     private let route: any DockerConnectionRoute
-    /// The Docker client for quick reads. A second client has a long timeout, for calls that wait until a container has
-    /// stopped.
+    /// The Docker client for quick reads. The other client, `slowClient`, has a long timeout, for calls that wait until
+    /// a container has stopped.
     private var quickClient: Task<DockerClient, any Error>?
     private var slowClient: Task<DockerClient, any Error>?
-    /// The tasks that are stopping a container, by container ID. Several callers may wait for the same task.
+    /// The Swift tasks that are stopping containers now, by container ID. Several callers may wait for the same task.
     private var stops: [String: Task<Void, any Error>] = [:]
 
     /// The timeout for stopping a container. Longer than any sensible `stop_grace_period`.
@@ -22,7 +22,9 @@ actor ComposeHostClient {
         name = route.name
     }
 
-    /// - Throws: `ControlError.unreachable` if the engine does not answer.
+    /// Sends one request to the host's Docker engine, and returns the response.
+    ///
+    /// - Throws: `ClusterAPIError.unreachable` if the engine does not answer.
     func exchange(
         _ method: HTTPRequest.Method,
         _ path: String,
@@ -36,6 +38,8 @@ actor ComposeHostClient {
         }
     }
 
+    /// Reads the JSON at this path of the Docker Engine API.
+    ///
     /// - Returns: `null` if the engine has no such object.
     func read(_ path: String) async throws -> JSONValue {
         let response = try await exchange(.GET, path)
@@ -46,6 +50,8 @@ actor ComposeHostClient {
         return json
     }
 
+    /// Sends a request that changes something in the host's Docker engine.
+    ///
     /// - Parameter allowed: error status codes that count as success.
     @discardableResult
     func write(
@@ -75,8 +81,8 @@ actor ComposeHostClient {
         return try await read("/volumes/\(name)")["Labels"].labels
     }
 
-    /// Stops a container. First creates a marker volume, so that the container is restarted after the maintenance. A
-    /// container that had already exited gets no marker.
+    /// Stops a container. First creates a marker (an empty Docker volume), which tells Evenkeel to restart the
+    /// container after the maintenance. A container that had already exited gets no marker.
     func stop(_ container: String) async throws {
         let task: Task<Void, any Error>
         if let present = stops[container] {
@@ -95,8 +101,8 @@ actor ComposeHostClient {
     private func markAndStop(_ container: String) async throws {
         defer { stops[container] = nil }
         let marker = HostMaintenanceMarkers.stoppedPrefix + container
-        // Check whether the container's marker volume already exists. An earlier call may have stopped the container,
-        // and then lost the response.
+        // Check whether the container already has its marker: the Docker volume which records that Evenkeel stopped it.
+        // An earlier call may have stopped the container, but never received the response.
         let wasMarked = try await read("/volumes/\(marker)") != .null
         if !wasMarked { _ = try await createMarker(marker, [:]) }
         let response = try await exchange(.POST, "/containers/\(container)/stop", isLong: true)

@@ -4,7 +4,7 @@ struct ComposeHostState: Hashable, Sendable {
     /// False while the engine does not answer. The other properties then keep their last known values.
     var isReachable = false
     var address: String?
-    /// The response of `GET /info`.
+    /// The Docker engine's response to `GET /info`.
     var info: JSONValue = .null
     var containers: [ComposeContainer] = []
     /// The names of running containers that belong to no Compose service.
@@ -13,7 +13,8 @@ struct ComposeHostState: Hashable, Sendable {
     /// The containers that this Evenkeel process has restarted after the host's maintenance.
     var restarted: Set<String> = []
 
-    /// An error message if a machine is listed twice, and so would count as two hosts. Nil otherwise.
+    /// Returns an error message if two entries in the host list are the same machine, which would then count as two
+    /// hosts. Nil otherwise.
     static func duplicateMessage(among hosts: [ComposeHostState]) -> String? {
         var names: Set<String> = []
         var engines: [[String]: String] = [:]
@@ -38,7 +39,7 @@ struct ComposeHostState: Hashable, Sendable {
         containers.filter { $0.isRunning || maintenance?.stopped.contains($0.id) == true }
     }
 
-    /// The containers that have exited for another reason than the maintenance.
+    /// The containers that have exited, except those that Evenkeel stopped for the maintenance.
     var exitedContainers: [ComposeContainer] {
         containers.filter { $0.exitCode != nil && maintenance?.stopped.contains($0.id) != true }
     }
@@ -75,7 +76,7 @@ struct ComposeHostState: Hashable, Sendable {
         var order: [ComposeContainer] = []
         var seen: Set<String> = []
         func visit(_ next: ComposeContainer) {
-            // Visit each container only once, so that a dependency cycle cannot cause an endless loop.
+            // Skip a container that was already visited, so that a dependency cycle cannot cause an endless loop.
             guard seen.insert(next.id).inserted else { return }
             for dependent in containers
             where dependent.isRunning && dependent.project == next.project
@@ -94,16 +95,17 @@ struct ComposeHostState: Hashable, Sendable {
 /// clients no other place for their data.
 struct HostMaintenanceMarkers: Hashable, Sendable {
     static let name = "evenkeel-maintenance"
-    /// The name of the marker volume which says that the maintenance is over and the containers are restarting.
+    /// The name of the empty Docker volume that marks a host whose maintenance is over and whose containers are
+    /// restarting.
     static let returnName = "evenkeel-returning"
-    /// The prefix of the marker volume for each container that Evenkeel stopped. The container's ID follows. Only these
-    /// containers are restarted.
+    /// For each container that it stops, Evenkeel creates an empty Docker volume as a marker. The volume's name is this
+    /// prefix plus the container's ID. Only marked containers are restarted after the maintenance.
     static let stoppedPrefix = "evenkeel-stopped-"
     static let ownerLabel = "evenkeel.cordoned-by"
     static let containersLabel = "evenkeel.containers"
     static let unhealthyLabel = "evenkeel.unhealthy"
 
-    /// The run that has cordoned the host. Nil if the marker volume names none.
+    /// The run that has cordoned the host. Nil if the Docker volume that marks the maintenance names no run.
     var owner: String?
     /// The containers that were running before the maintenance.
     var containers: Set<String>
@@ -112,10 +114,13 @@ struct HostMaintenanceMarkers: Hashable, Sendable {
     /// The containers that Evenkeel has stopped.
     var stopped: Set<String> = []
     var isReturning: Bool
-    /// True if the host is back in service, but one marker volume is left because the run was stopped before deleting
-    /// it.
+    /// True if the host is back in service, but the cleanup is unfinished. The run was stopped before it had deleted
+    /// the last of the Docker volumes that mark the maintenance.
     var isOver = false
 
+    /// Reads a host's maintenance state from the Docker volumes that Evenkeel uses as markers. Nil if no volume marks a
+    /// maintenance.
+    ///
     /// - Parameter volumes: the volumes from `GET /volumes`.
     init?(volumes: [JSONValue]) {
         let names = volumes.map { $0["Name"].text }

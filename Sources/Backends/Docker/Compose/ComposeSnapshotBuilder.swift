@@ -6,12 +6,12 @@ import ClusterModel
 /// move.
 struct ComposeSnapshotBuilder {
     let hosts: [ComposeHostState]
-    /// Additional notes for the user.
+    /// Additional notes and warnings for the user, which are added to the snapshot.
     var remarks: [SnapshotWarning] = []
     /// True if a load balancer sends traffic to the other hosts while one is down.
     var hasBalancer = true
 
-    /// The service label with the number of containers that may be unavailable at once.
+    /// The label with which users set how many containers of a service may be unavailable at once.
     static let budgetLabel = "evenkeel.max-unavailable"
     static let nameLabel = "compose-service"
 
@@ -19,8 +19,8 @@ struct ComposeSnapshotBuilder {
         let wanted = hosts.flatMap { host in host.desiredContainers.map { (host: host, container: $0) } }
         let present = Dictionary(grouping: wanted) { $0.container.workload }
         let risks = unreachableHostRisks(about: present.mapValues { Set($0.map(\.host.name)) })
-        // An exited container counts as a missing replica only if its service still runs on another host. Otherwise it
-        // may be a job.
+        // An exited container counts as a missing replica only if its service still runs on another host. If the
+        // service runs nowhere, the container may be a one-time job that has finished.
         let all = hosts.flatMap { host in host.exitedContainers.map { (host: host, container: $0) } }
         let ended = all.filter { present[$0.container.workload] != nil }
         let gone = Dictionary(grouping: all.filter { present[$0.container.workload] == nil }) { $0.container.workload }
@@ -81,8 +81,8 @@ struct ComposeSnapshotBuilder {
 
     private static let maxContainers: Int64 = 10_000
 
-    /// Returns an eviction risk for each service that seems to run on only one host, if some host has never answered.
-    /// The unreachable host may run the service's only other container.
+    /// Warns against stopping a service that seems to run on only one host, while another host has never answered. The
+    /// service's only other container may be on the unreachable host. Returns one eviction risk for each such service.
     ///
     /// - Parameter hostsByService: the known hosts of each service.
     private func unreachableHostRisks(about hostsByService: [WorkloadID: Set<String>]) -> [WorkloadID: EvictionRisk] {
@@ -117,8 +117,8 @@ struct ComposeSnapshotBuilder {
         }
     }
 
-    /// Builds the equivalent of a PDB from the service's label `evenkeel.max-unavailable`. Without the label, as many
-    /// containers may be down at once as the service has on one host.
+    /// Builds the equivalent of a PDB from the service's label `evenkeel.max-unavailable`. Without the label, the limit
+    /// is the largest number of the service's containers on one host. So one whole host can always be down.
     private func budget(
         _ workload: WorkloadID,
         _ containers: [(host: String, container: ComposeContainer)]

@@ -2,9 +2,10 @@ import BackendAPI
 package import Foundation
 package import HTTP
 
-/// A client for one Docker engine's API. It uses exactly the engine's API version.
+/// A client for one Docker engine's API. The client always uses the engine's own API version, never an older one.
 ///
-/// An older API version omits newer fields. Reading a Swarm service and writing it back would then remove those fields.
+/// With an older version, the engine would omit newer fields. Reading a Swarm service and writing it back would then
+/// remove those fields.
 package struct DockerClient: Sendable {
     package let name: String
     private let connection: any DockerConnection
@@ -13,6 +14,8 @@ package struct DockerClient: Sendable {
 
     private static let requestTimeout: Duration = .seconds(600)
 
+    /// Connects to a Docker engine over the route, and returns a client for the engine.
+    ///
     /// - Parameter timeout: the time within which a healthy engine starts to respond.
     package static func open(
         _ route: any DockerConnectionRoute,

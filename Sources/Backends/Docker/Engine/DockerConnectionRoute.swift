@@ -1,14 +1,14 @@
 /// A way to connect to the Docker Engine API of one host, such as a Swarm manager.
 package protocol DockerConnectionRoute: Sendable {
-    /// The machine's name, for messages.
+    /// The name of the Docker host, for messages.
     var name: String { get }
 
-    /// Opens a connection. Called again if the previous connection is broken.
+    /// Opens a connection to the Docker engine. Called again if the previous connection is broken.
     ///
-    /// - Throws: `ControlError`; `.unreachable` if a retry may succeed.
+    /// - Throws: `ClusterAPIError`; `.unreachable` if a retry may succeed.
     func open() async throws -> any DockerConnection
 
-    /// Closes for good all resources that the route keeps open between connections, such as an SSH connection.
+    /// Permanently closes the resources that the route keeps open between connections, such as an SSH connection.
     func close() async
 }
 
@@ -26,6 +26,8 @@ package struct LocalDockerEngine: DockerConnectionRoute, DockerConnection {
     package let socket: String
     package var name: String { socket }
 
+    /// Creates a route to the Docker engine on the local computer.
+    ///
     /// - Parameter socket: the socket's path, for example `/var/run/docker.sock`.
     package init(socket: String) { self.socket = socket }
 

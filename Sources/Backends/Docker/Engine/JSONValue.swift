@@ -37,10 +37,11 @@ package enum JSONValue: Hashable, Sendable {
 
     package var members: [String: JSONValue] { if case .object(let values) = self { values } else { [:] } }
     package var elements: [JSONValue] { if case .array(let values) = self { values } else { [] } }
-    /// The string value. Empty for any other kind.
+    /// The string value. Empty if the JSON value is not a string.
     package var text: String { if case .string(let text) = self { text } else { "" } }
     package var isTrue: Bool { self == .bool(true) }
-    /// The integer value. Zero for any other kind, because the API omits zeros.
+    /// The integer value. Zero if the JSON value is missing or is not an integer, because the Docker API omits fields
+    /// that are zero.
     package var intValue: Int64 {
         switch self {
         case .integer(let number): number

@@ -10,7 +10,8 @@ extension SwarmCluster: ClusterHealthSource {
         let isRunActive = try await lock().map { !$0.isExpired } ?? false
         let cluster = SwarmSnapshotBuilder(state).cluster()
         var report = HealthReport(of: cluster)
-        // Leave individual tasks out of the report: each service has one line for all its tasks.
+        // Leave individual tasks out of the health report. The report has one line for each service instead, which
+        // covers all its tasks.
         report.pods = []
         report.problems = SwarmHealthChecks(state, nodes: cluster.nodes, isRunActive: isRunActive).problems
         return report

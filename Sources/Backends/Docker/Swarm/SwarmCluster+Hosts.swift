@@ -8,12 +8,13 @@ extension SwarmCluster {
     /// The delay before tasks may move to a host that is back from maintenance. For some seconds, the host's containers
     /// are unreachable, until the overlay network learns of the host by gossip (moby#53142).
     ///
-    /// Tasks that were pending until this host came back start at once, because they are down anyway.
+    /// The delay does not apply to pending tasks that only this host can run. These tasks are down anyway, so they
+    /// start at once.
     static let reopenDelay: Duration = .seconds(30)
     /// The timeout for the remaining tasks of a host to stop, after the host was set to `drain`.
     private static let taskStopTimeout: Duration = .seconds(60)
-    /// The timeout for an uncordoned host to become ready after `reopenDelay`, and for the tasks that are pinned to it
-    /// to start again.
+    /// How long Evenkeel waits for an uncordoned host to be fully back in service, counted from the end of
+    /// `reopenDelay`. The host must become ready, and the tasks that can run only on this host must start again.
     private static let hostReturnTimeout: Duration = .seconds(300)
 
     package func cordon(node: String, owner: String) async throws -> CordonOutcome {
@@ -31,8 +32,8 @@ extension SwarmCluster {
         return exists ? outcome : .gone
     }
 
-    /// Sets the host to `drain`. Docker then stops all remaining tasks at once. These are global tasks, and tasks that
-    /// restart on this host after its maintenance.
+    /// Sets the host's availability to `drain`, so that Docker stops all remaining tasks on the host at once. The
+    /// remaining tasks are those of global services, and those that restart on this host after its maintenance.
     package func closeForMaintenance(node: String, owner: String) async throws {
         guard let host = try await host(named: node) else { return }
         try await revertServices(TemporaryServiceChange.excludeLabel, host.id)
@@ -42,8 +43,8 @@ extension SwarmCluster {
             return isOurs && host.availability == .pause ? host.spec(.drain, owner: owner) : nil
         }
         let end = time.now + Self.taskStopTimeout
-        // Do not wait for the tasks of jobs, because a Swarm drain does not stop them. Any job task that is still on
-        // the host by now belongs to a removed service.
+        // Wait until the host's remaining tasks have stopped. Do not wait for the tasks of jobs, because a Swarm drain
+        // does not stop them. Any job task that is still on the host belongs to a removed service.
         while isOurs, !host.isDown, time.now < end,
             try await tasks(on: host.id).contains(where: { $0.desiredState != .complete })
         {
@@ -73,8 +74,9 @@ extension SwarmCluster {
                 return nil
             }
             outcome = .uncordoned
-            // Activating the host after `reopenDelay` needs a process that is still running then. Only a run that holds
-            // the cluster lock (Lease) stays that long. Any other caller activates the host at once.
+            // Normally a drained host is activated only after `reopenDelay`, so Evenkeel must still be running at that
+            // time. Only a run that holds the cluster lock (Lease) lives that long. Any other command activates the
+            // host at once.
             guard host.availability == .drain, self.lease.fence.holder != nil else {
                 return host.spec(.active, owner: nil)
             }
@@ -90,8 +92,8 @@ extension SwarmCluster {
         if let host = try await host(named: node) { try await recall(host) }
     }
 
-    /// Removes the temporary constraints that exclude this host from services. Keeps the constraints of the run that
-    /// has cordoned the host, because that run may still be resumed.
+    /// Removes the temporary placement constraints with which Evenkeel has kept services off this host. Constraints
+    /// that were added by the run that cordoned the host stay, because that run may still be resumed.
     private func recall(_ host: SwarmNode) async throws {
         try await revertServices(
             TemporaryServiceChange.excludeLabel,
@@ -114,8 +116,8 @@ extension SwarmCluster {
         return returning(in: state).map { state.name(of: $0) }
     }
 
-    /// The uncordoned hosts that are not yet fully back in service. Omits hosts that have exceeded `hostReturnTimeout`:
-    /// the next run activates them.
+    /// The uncordoned hosts that are not yet fully back in service. Omits a host that has needed longer than
+    /// `hostReturnTimeout`; the next run will activate such a host.
     private func returning(in state: SwarmState) -> [SwarmNode] {
         let hosts = state.nodes.filter { state.isReturning($0) }
         let now = time.now

@@ -17,8 +17,8 @@ extension SwarmCluster {
         }
     }
 
-    /// Returns a Swarm job that still has a task on the host. The job must finish before the host's other tasks are
-    /// stopped. Nil if there is none.
+    /// Returns a Swarm job that still has a task on the host, or nil if there is no such job. The job must finish
+    /// before the host's other tasks are stopped.
     func job(on host: SwarmNode) async throws -> SwarmService? {
         for id in Set(try await tasks(on: host.id).map(\.service)).sorted() {
             guard let service = try await read("/services/\(id)").map({ SwarmService(json: $0) }) else { continue }

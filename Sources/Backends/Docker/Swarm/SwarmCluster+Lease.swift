@@ -6,8 +6,8 @@ import HTTP
 extension SwarmCluster: LeaseCapableBackend {
     package var leaseStore: any LeaseStore { SwarmLeaseStore(cluster: self) }
 
-    /// The ID of the run that holds the cluster lock (Lease) through this client. This is the holder's name without its
-    /// user and host parts. Nil if this client holds no lock.
+    /// The ID of the run that holds the cluster lock (Lease) through this client. The lock's holder is named `RUN-ID
+    /// USER@HOST`, so the ID is the first word. Nil if this client holds no lock.
     var holdingRun: String? { lease.fence.holder.map { String($0.prefix { $0 != " " }) } }
 }
 
@@ -17,8 +17,8 @@ extension SwarmCluster: LeaseCapableBackend {
 /// fails if the config's version has changed.
 struct SwarmLeaseStore: LeaseStore {
     private static let name = "evenkeel-lease"
-    /// Placeholder text, because Swarm requires a config to have data. The data cannot be changed later, so the lock is
-    /// kept in the labels.
+    /// Placeholder data for the Swarm config that stores the cluster lock. Swarm requires a config to have data. The
+    /// data cannot be changed later, so the lock itself is kept in the config's labels.
     private static let content = "Its labels say which run of evenkeel has the swarm."
 
     let cluster: SwarmCluster
@@ -26,7 +26,7 @@ struct SwarmLeaseStore: LeaseStore {
     var timeout = SwarmManagerClient.defaultTimeout
 
     func read() async throws -> (terms: LeaseRecord?, stored: JSONValue?) {
-        // The name filter also matches longer names.
+        // Docker's name filter also matches longer names, so the exact name is checked afterwards.
         let configs = try await cluster.list("/configs", where: ["name": [Self.name]], timeout: timeout)
         guard let config = configs.first(where: { $0["Spec"]["Name"].text == Self.name }) else { return (nil, nil) }
         let labels = config["Spec"]["Labels"].labels
@@ -52,7 +52,8 @@ struct SwarmLeaseStore: LeaseStore {
         ])
         let path = config.map { "/configs/\($0["ID"].text)/update?version=\($0["Version"]["Index"].intValue)" }
         let answer = try await cluster.api.exchange(.POST, path ?? "/configs/create", try spec.data, timeout: timeout)
-        // Another client has created, changed or deleted the config since it was read.
+        // Another client has created, changed or deleted the Swarm config with the cluster lock since this client read
+        // it.
         if answer.isConflict || answer.status == 409 || answer.status == 404 { throw SwarmUpdateConflictError() }
         guard answer.isSuccess else {
             throw ClusterAPIError.unexpected("the lease cannot be written: \(answer.message)")

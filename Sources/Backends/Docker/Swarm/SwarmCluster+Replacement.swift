@@ -47,8 +47,9 @@ extension SwarmCluster: NodeReplacementAPI {
         guard let host = try await host(named: name) else { return true }
         guard host.availability != .active, host.labels[SwarmNode.ownerLabel] == owner else { return false }
         if host.isManager { try await setRole(.worker, of: host, in: name) }
-        // Remove Evenkeel's temporary constraints for this host from all services. If the plan has no playbook steps,
-        // no earlier code has removed them. A task that stayed pinned to a deleted host could never start.
+        // Before the host is deleted, remove the temporary placement constraints that Evenkeel added to services for
+        // this host. If the plan has no playbook steps, the constraints still exist at this point. A task that is
+        // constrained to a deleted host could never start.
         try await revertServices(TemporaryServiceChange.excludeLabel, host.id)
         try await revertServices(TemporaryServiceChange.pinLabel, host.id)
         try await requireLease()
@@ -70,7 +71,8 @@ extension SwarmCluster: NodeReplacementAPI {
         }
         let end = time.now + Self.roleChangeTimeout
         while let seen = try await read("/nodes/\(host.id)").map({ SwarmNode(json: $0) }) {
-            // The role in the spec changes at once. `ManagerStatus` shows the actual membership.
+            // After a promotion or demotion, the role in the host's spec changes at once. Only `ManagerStatus` shows
+            // whether the host really is one of the managers.
             let isMember = seen.json["ManagerStatus"] != .null
             if role == .manager ? isMember && seen.isReady : !isMember { return }
             if time.now > end || isHurried.load(ordering: .relaxed) {
@@ -86,7 +88,8 @@ extension SwarmCluster: NodeReplacementAPI {
         throw ClusterAPIError.unexpected("\(name): is not in the swarm: let it join first, with `docker swarm join`")
     }
 
-    /// The custom labels of the old host that its replacement lacks. The zone is copied only to a host that has none.
+    /// Returns the custom labels to copy from the old host to its replacement host. The label `zone` is copied only if
+    /// the replacement has no zone.
     private static func labels(of old: SwarmNode, missingOn new: SwarmNode) -> Labels {
         old.labels.filter { key, value in
             !key.hasPrefix("evenkeel.") && (key == "zone" ? new.labels[key] == nil : new.labels[key] != value)

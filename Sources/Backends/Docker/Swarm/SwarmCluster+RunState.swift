@@ -21,8 +21,8 @@ extension SwarmCluster: RunStateStore {
 
     package func storeRunState(_ text: String, replacing version: String?) async throws -> String? {
         let present = try await loadRunState()
-        // The stored version is not the expected one. If the stored text equals the new text, an earlier attempt
-        // succeeded and only its response was lost.
+        // The run's state in the swarm has another version than the caller expects. If the stored text equals the new
+        // text, this is no conflict: an earlier attempt of this write succeeded, but its response was lost.
         if present?.version != version { return present?.text == text ? present?.version : nil }
         let number = (version.flatMap { Int($0) } ?? 0) + 1
         let config = JSONValue.object([

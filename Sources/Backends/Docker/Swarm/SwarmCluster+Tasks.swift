@@ -5,7 +5,8 @@ import Synchronization
 
 /// Moves tasks off a host.
 extension SwarmCluster {
-    /// Moves this task and all other tasks of its service off the host, with the service's move strategy.
+    /// Moves this task off its host, together with all other tasks of the same service on that host. The service's move
+    /// strategy (`start-first`, `stop-first` or `stay`) decides how.
     package func evict(pod: PodID, uid: String) async throws -> EvictionOutcome {
         guard let task = try await read("/tasks/\(uid)").map({ SwarmTask(json: $0) }), task.isLive,
             let hostID = task.node
@@ -16,20 +17,21 @@ extension SwarmCluster {
         guard let host = try await hostObject.map({ SwarmNode(json: $0) }),
             let service = try await serviceObject.map({ SwarmService(json: $0) })
         else { return .gone }
-        // Tasks are moved with a constraint that excludes the host, so the host must be paused first. On an active
-        // host, that constraint would stop all of the service's tasks there at once.
+        // Refuse to move tasks unless the host is cordoned (in Swarm: paused). Evenkeel moves tasks by adding a
+        // constraint that excludes the host. On an active host, that constraint would stop all of the service's tasks
+        // on the host at once.
         guard host.availability != .active, !host.isAboutToReopen else {
             return .denied(message: "\(host.hostName) is not paused")
         }
-        // Record the current run as the owner of the service change, even if another run or a user has cordoned the
-        // host.
+        // Evenkeel moves the task by a temporary change of its service, and records in a service label who made the
+        // change. Record the current run, even if another run or a user has cordoned the host.
         let owner = holdingRun ?? host.labels[SwarmNode.ownerLabel] ?? "evenkeel"
         if service.mode == .job { return try await stopJob(task, of: service, on: host) }
         if let denial = service.denialDuringUpdate { return denial }
         var strategy = moveStrategy(of: service, uid)
         if strategy == .stay {
-            // The last snapshot says that the task cannot move, but it may be outdated. Read the swarm again: another
-            // host may be back in service, with room for this service or others.
+            // The last snapshot says that the task cannot move, but the snapshot may be outdated. Read the swarm again:
+            // another host may be back from maintenance, and have room for the task.
             let present = SwarmSnapshotBuilder(try await state()).cluster()
             lastSnapshot.withLock { $0 = present }
             strategy = self.moveStrategy(of: service, uid)
@@ -87,8 +89,9 @@ extension SwarmCluster {
         let now = time.now
         let fresh = try await list("/nodes").map { SwarmNode(json: $0) }
             .filter { $0.isJustReopened && $0.id != host && ($0.opensAt ?? now) > now }.map(\.id)
-        // Hosts that have just returned from maintenance must get no tasks yet, so the new constraints exclude them
-        // too. But do not exclude a host on which the service already has a task: that task would be moved too.
+        // Keep the moved tasks away from hosts that have just returned from maintenance, by excluding those hosts with
+        // constraints too. But do not exclude a host on which the service already has a task, because Swarm would then
+        // move that task too.
         let avoided = fresh.filter { id in !present.contains { $0.node == id } }
         try await changeService(service.id) { service in
             if service.labels[TemporaryServiceChange.excludeLabel + host] == owner { return nil }
@@ -104,11 +107,13 @@ extension SwarmCluster {
         }
     }
 
-    /// Handles a service that cannot move, by setting the host to `drain`, which stops all its remaining tasks. This is
-    /// refused until all movable tasks have left the host, and all jobs on the host have finished.
+    /// Stops a service whose tasks cannot move to another host. To do so, sets the host to `drain`, which stops all
+    /// remaining tasks on the host. Refuses until all movable tasks have left the host, and all jobs on the host have
+    /// finished.
     private func stop(_ service: SwarmService, with host: SwarmNode, for owner: String) async throws -> EvictionOutcome
     {
-        // Keep the service running while a job on the host finishes.
+        // Do not set the host to `drain` while a Swarm job still runs on it. So the service stays available until the
+        // job has finished.
         if let job = try await job(on: host) {
             return .blockedByBudget(
                 message: "\(service.name) stays until the job \(job.name) has ended on \(host.hostName)"
@@ -119,15 +124,16 @@ extension SwarmCluster {
             guard let other = try await read("/services/\(task.service)").map({ SwarmService(json: $0) }),
                 other.isReplicated
             else { continue }
-            // Delay the drain only for other services that can move off the host. Otherwise two services that fit on no
-            // other host would wait for each other forever.
+            // Before the host is set to `drain`, wait for the other services that can move off the host. Do not wait
+            // for services that cannot move: two such services would wait for each other forever.
             if other.labels[TemporaryServiceChange.excludeLabel + host.id] != nil
                 || moveStrategy(of: other, task.id) != .stay
             {
                 return .blockedByBudget(message: "\(service.name) stays until \(other.name) has left \(host.hostName)")
             }
             // Refuse the drain if a service must stay on this host, but has an unfinished update that Evenkeel did not
-            // start. Evenkeel cannot pin that service now, so it would start on another host with an empty volume.
+            // start. During that update, Evenkeel cannot add the constraint that ties the service to this host. The
+            // service would then start on another host with an empty volume.
             if TaskMoveStrategy(of: other) == .stay, let denial = other.denialDuringUpdate { return denial }
             staying[other.id] = other
         }
@@ -149,9 +155,9 @@ extension SwarmCluster {
         }
     }
 
-    /// Reverts the temporary service changes for a host.
+    /// Removes the temporary placement constraints that Evenkeel added to services for one host.
     ///
-    /// - Parameter run: the run whose changes are kept; nil reverts all.
+    /// - Parameter run: the constraints that this run added are kept. If nil, all are removed.
     func revertServices(_ label: String, _ host: String, exceptOf run: String? = nil) async throws {
         let services = try await list("/services", where: ["label": [label + host]]).map { SwarmService(json: $0) }
         try await withThrowingTaskGroup { group in
@@ -167,8 +173,8 @@ extension SwarmCluster {
         try await restoreService(id, label, host)
     }
 
-    /// Removes one temporary constraint from a service, without waiting. Does nothing while new tasks of the service
-    /// are starting, because an update could then stop the old tasks.
+    /// Removes one of Evenkeel's temporary placement constraints from a service, if that is safe now. Does nothing
+    /// while new tasks of the service are starting, because a service update could then stop the old tasks.
     func revertServiceIfSafe(_ id: String, _ label: String, _ host: String, _ timeout: Duration) async throws {
         if TaskReplacementProgress.isUnsafeToUpdate(try await tasks(of: id, timeout)) { return }
         try await restoreService(id, label, host, timeout)
@@ -198,13 +204,13 @@ extension SwarmCluster {
         try await list("/tasks", where: ["service": [service]], timeout: timeout).map { SwarmTask(json: $0) }
     }
 
-    /// How long to wait for a new task to become healthy or fail, before its service is updated again. After a failure,
-    /// the service can safely be updated while Swarm waits to retry.
+    /// How long Evenkeel waits for a starting task before it updates the task's service again. The update is safe once
+    /// the task is healthy, or has failed and waits for a retry.
     ///
-    /// If the timeout expires, the service is not updated, because Docker might stop the task that serves traffic.
+    /// If the timeout expires, the service is not updated, because Docker might stop the old task that serves traffic.
     private static let newTaskTimeout: Duration = .seconds(120)
-    /// Replaces `newTaskTimeout` if the starting tasks belong to a move off another host. This timeout is longer,
-    /// because that move may have just begun.
+    /// The longer timeout for waiting for a service's starting tasks, used instead of `newTaskTimeout`. It applies if
+    /// the tasks are moving off a different host, because that move may have just begun.
     private static let otherMoveTimeout: Duration = .seconds(600)
 
     private func waitForNewTasks(of service: String, from host: String) async throws {
@@ -251,8 +257,8 @@ extension SwarmService {
 }
 
 extension TaskMoveStrategy {
-    /// Chooses the move strategy for one task. A task that fits on no other host gets `stay`: it is down during its
-    /// host's maintenance, as the plan expects.
+    /// Chooses how one task is moved off its host. A task that fits on no other host gets the strategy `stay`. Such a
+    /// task is down during its host's maintenance, as the plan expects.
     ///
     /// - Parameter cluster: the latest snapshot; nil if there is none yet.
     init(of service: SwarmService, task: String, in cluster: Cluster?) {

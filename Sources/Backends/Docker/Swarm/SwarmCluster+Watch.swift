@@ -5,7 +5,7 @@ import Synchronization
 
 /// Watches the swarm by polling, because tasks send no events.
 extension SwarmCluster {
-    /// After this time without a response, the state of the services counts as unknown.
+    /// If the swarm's managers do not respond for this long, Evenkeel treats the state of the services as unknown.
     private static let watchTimeout: Duration = .seconds(5)
 
     package func snapshot() async throws -> Cluster {
@@ -43,8 +43,9 @@ extension SwarmCluster {
         }
     }
 
-    /// Does the background work that is due. Activates uncordoned hosts after `reopenDelay`, and removes temporary
-    /// constraints that services no longer need. Also resumes task moves that Swarm has paused.
+    /// Does the background work that is due at each poll. Activates uncordoned hosts after the delay `reopenDelay`.
+    /// Removes Evenkeel's temporary placement constraints that services no longer need. Resumes task moves that Swarm
+    /// has paused.
     ///
     /// This method never waits, because that would block the watch. Unfinished work is retried at the next poll.
     ///
@@ -58,8 +59,9 @@ extension SwarmCluster {
         let reopened = state.nodes.filter { host in
             host.isJustReopened && (isEnd || host.opensAt.map { $0 <= now } ?? true)
         }
-        // Remove the host's `opensAtLabel` only when no service has a constraint that excludes the host. When a host's
-        // labels change, Docker rejects all tasks on that host that violate a constraint.
+        // Remove the label `opensAtLabel`, which marks a host that has just returned from maintenance. Do so only when
+        // no service has a constraint that excludes the host. The reason: when a host's labels change, Docker rejects
+        // all tasks on that host that violate a constraint.
         for host in reopened
         where !state.services.contains(where: { $0.labels[TemporaryServiceChange.excludeLabel + host.id] != nil }) {
             try await changeHost(host.id, timeout: timeout) { $0.isJustReopened ? $0.spec(.active, owner: nil) : nil }
@@ -76,9 +78,10 @@ extension SwarmCluster {
         }
     }
 
-    /// True if Swarm has paused the update that moves the service off a host, although no new task is still starting.
+    /// True if the move of a service off a host is stuck. That means that Swarm has paused the service's update, and no
+    /// new task is starting.
     ///
-    /// This must be seen in two polls in a row, because Swarm retries by itself shortly after a task has failed.
+    /// Two polls in a row must show this state, because Swarm retries by itself shortly after a task has failed.
     private func hasStalled(_ service: SwarmService, _ state: SwarmState) -> Bool {
         let hosts = TemporaryServiceChange.hosts(TemporaryServiceChange.excludeLabel, on: service.spec).keys
         let tasks = state.tasks.filter { $0.service == service.id }
@@ -96,9 +99,10 @@ extension SwarmCluster {
 }
 
 extension SwarmState {
-    /// Returns the service's temporary constraints that are no longer needed. This is the case if the host has left the
-    /// swarm, may get tasks again, or has its pinned task back. It is also the case for a constraint that a killed
-    /// manual drain has left behind.
+    /// Returns the temporary placement constraints that Evenkeel can now remove from the service. A constraint that
+    /// excludes a host can go when tasks may move to the host again, or if a killed drain left it behind. A constraint
+    /// that ties a task to a host can go when the task is back on that host. Both kinds can go if the host has left the
+    /// swarm.
     ///
     /// - Parameters:
     ///   - run: the ID of the current run.
@@ -127,9 +131,9 @@ extension SwarmState {
 
     private func hasHost(_ id: String) -> Bool { nodes.contains { $0.id == id } }
 
-    /// True if a service's constraint for this host is a leftover that can be removed. That is the case if `owner`,
-    /// which added the constraint, is not the current run and has no cordon on the host. An owner that still has its
-    /// cordon may be a run that will be resumed.
+    /// True if the constraint that keeps a service off this host is a leftover, and can be removed. `owner` is the run
+    /// or user that added the constraint. The constraint stays if `owner` is the current run. It also stays if the host
+    /// is still cordoned by `owner`, because that run may be resumed.
     private func isAbandoned(_ host: String, by owner: String, _ run: String?) -> Bool {
         guard let run, owner != run else { return false }
         return !nodes.contains { $0.id == host && $0.labels[SwarmNode.ownerLabel] == owner }

@@ -17,10 +17,11 @@ package final class SwarmCluster: Sendable {
     package let lease: LeaseManager
     /// The latest snapshot from the watch.
     let lastSnapshot = Mutex<Cluster?>(nil)
-    /// The services whose task move Swarm had paused at the last poll, with no new task starting. If this is still so
-    /// at the next poll, Evenkeel resumes the move.
+    /// The services whose move off a host seemed stuck at the last poll: Swarm had paused the update, and no new task
+    /// was starting. If the next poll shows the same, Evenkeel resumes the move.
     let stalledServices = Mutex<Set<String>>([])
-    /// For each uncordoned host that is not fully back in service: the time from which `hostReturnTimeout` is counted.
+    /// For each uncordoned host that is not fully back in service: the time when Evenkeel began to wait for the host.
+    /// The timeout `hostReturnTimeout` counts from this time.
     let returningSince = Mutex<[String: Instant]>([:])
     /// A cache of whether each image has a health check.
     let imageChecks = Mutex<[String: Bool]>([:])
@@ -29,12 +30,12 @@ package final class SwarmCluster: Sendable {
     /// For each service: when Evenkeel last began to move its tasks, and off which host.
     let lastMoves = Mutex<[String: (host: String, at: Instant)]>([:])
 
-    /// Connects to a manager over the first route that works.
+    /// Connects to a Swarm manager over the first route that works.
     ///
     /// - Parameters:
-    ///   - hosts: supplies a route to any host's engine; nil if there is none.
-    ///   - onFailover: called with the reason when a manager is abandoned for another one.
-    /// - Throws: `ControlError`, with a one-line message.
+    ///   - hosts: supplies a route to the Docker engine of any host. Nil if only the managers can be reached.
+    ///   - onFailover: called with the reason when the client switches from one manager to another.
+    /// - Throws: `ClusterAPIError`, with a one-line message.
     package static func connect(
         by routes: [any DockerConnectionRoute],
         hosts: HostRouteProvider? = nil,
@@ -66,6 +67,8 @@ package final class SwarmCluster: Sendable {
 // MARK: - Reading
 
 extension SwarmCluster {
+    /// Reads the JSON at this path of the Docker Engine API from a Swarm manager.
+    ///
     /// - Returns: nil if the swarm has no such object.
     func read(_ path: String, timeout: Duration = SwarmManagerClient.defaultTimeout) async throws -> JSONValue? {
         let answer = try await api.exchange(.GET, path, timeout: timeout)
@@ -77,6 +80,8 @@ extension SwarmCluster {
         }
     }
 
+    /// Lists objects of the swarm, such as services or tasks.
+    ///
     /// - Parameter filters: the filters for the list, named as in the Docker Engine API, such as `label` or `service`.
     func list(
         _ path: String,
@@ -170,8 +175,10 @@ extension SwarmCluster {
         throw ClusterAPIError.unreachable("the swarm changes faster than it can be written to")
     }
 
-    /// - Returns: false if the object is gone.
-    /// - Throws: `SwarmUpdateConflictError` or `ControlError`.
+    /// Sends the new spec of a host or a service to the swarm. First checks that this run still holds the cluster lock.
+    ///
+    /// - Returns: false if the host or service is gone.
+    /// - Throws: `SwarmUpdateConflictError` or `ClusterAPIError`.
     private func write(_ path: String, _ spec: JSONValue, _ timeout: Duration) async throws -> Bool {
         try await lease.require(in: SwarmLeaseStore(cluster: self, timeout: timeout))
         let answer = try await api.exchange(.POST, path, try spec.data, timeout: timeout)

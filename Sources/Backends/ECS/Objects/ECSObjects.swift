@@ -32,7 +32,7 @@ struct ContainerInstance: Decodable, Hashable, Sendable {
     }
 
     var containerInstanceArn: String
-    /// `i-…`, or `mi-…` for a machine outside AWS.
+    /// The ID of the host's machine: `i-…` for an EC2 instance, or `mi-…` for a machine outside AWS.
     var ec2InstanceId: String?
     var status: String
     var agentConnected: Bool?
@@ -54,8 +54,8 @@ struct ContainerInstance: Decodable, Hashable, Sendable {
     /// True if the agent is connected and the host is registered. During or after a failed registration, a host takes
     /// no tasks.
     var isReady: Bool { agentConnected == true && ["ACTIVE", "DRAINING"].contains(status) }
-    /// Ranks the registrations of a machine that has registered with ECS more than once. The registration with the
-    /// highest rank is the current one.
+    /// A machine that has registered with ECS more than once has several container instances. Evenkeel uses the
+    /// instance with the highest rank. A ready instance ranks highest, and then an instance that Evenkeel has cordoned.
     var registrationRank: Int { (isReady ? 2 : 0) + (owner == nil ? 0 : 1) }
     /// True for a machine outside AWS (ECS Anywhere).
     var isExternal: Bool { has("ecs.capability.external") }
@@ -92,7 +92,8 @@ struct ECSTask: Decodable, Hashable, Sendable {
     var lastStatus: String
     var desiredStatus: String
     var healthStatus: String?
-    /// `service:NAME`, or the family of a standalone task.
+    /// The task's group in ECS: `service:NAME` for the task of a service, or the task definition's family for a
+    /// standalone task.
     var group: String?
     var startedBy: String?
     var launchType: String?
@@ -129,7 +130,7 @@ struct ECSService: Decodable, Hashable, Sendable {
     }
 
     struct Event: Decodable, Hashable, Sendable {
-        /// Seconds since 1970.
+        /// The time when ECS created the event, in seconds since 1970.
         var createdAt: Double?
         var message: String
     }
@@ -154,8 +155,9 @@ struct ECSService: Decodable, Hashable, Sendable {
         (deployments?.count ?? 0) > 1 || deployments?.contains { $0.rolloutState == "IN_PROGRESS" } ?? false
     }
 
-    /// The minimum number of healthy tasks (rounded up) and the maximum number of tasks (rounded down) during a
-    /// replacement.
+    /// The limits that ECS observes while it replaces the service's tasks. `least` is the minimum number of healthy
+    /// tasks (`minimumHealthyPercent`, rounded up). `most` is the maximum number of tasks (`maximumPercent`, rounded
+    /// down).
     var limits: (least: Int, most: Int) {
         let minTasks = (desiredCount * (deploymentConfiguration?.minimumHealthyPercent ?? 100) + 99) / 100
         return (minTasks, desiredCount * (deploymentConfiguration?.maximumPercent ?? 200) / 100)
@@ -221,7 +223,7 @@ struct TaskDefinition: Decodable, Hashable, Sendable {
     var networkMode: String?
     var containerDefinitions: [Container]?
     var placementConstraints: [ECSService.PlacementConstraint]?
-    /// The attributes that a host must have.
+    /// The attributes that a host must have to run tasks of this task definition.
     var requiresAttributes: [ECSAttribute]?
     var volumes: [Volume]?
 
@@ -232,7 +234,7 @@ struct TaskDefinition: Decodable, Hashable, Sendable {
 
     /// The CPU request. 1,024 units are one core.
     var cpuUnits: Int64 { cpu.flatMap { Int64($0) } ?? containers.reduce(0) { $0 + ($1.cpu ?? 0) } }
-    /// The memory in MiB that task placement counts.
+    /// The memory in MiB that ECS reserves on a host when it places the task.
     var mebibytes: Int64 {
         memory.flatMap { Int64($0) } ?? containers.reduce(0) { $0 + ($1.memoryReservation ?? $1.memory ?? 0) }
     }

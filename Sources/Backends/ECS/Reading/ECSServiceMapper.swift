@@ -49,7 +49,8 @@ struct ECSServiceMapper {
         )
     }
 
-    /// The reasons why a host with tasks of this service would never become empty.
+    /// The reasons why ECS could never finish the drain of a host that has tasks of this service. An example is a
+    /// failed deployment.
     private static func obstacles(_ service: ECSService) -> [EvictionRisk] {
         if service.isDaemon { return [] }
         return [deploymentRisk(of: service) ?? deadlockRisk(of: service)].compactMap(\.self)
@@ -136,7 +137,7 @@ extension Pod {
             ready: isRunning && (task.healthStatus == "HEALTHY" || !isChecked && task.healthStatus != "UNHEALTHY"),
             terminating: task.isStopping,
             requests: ResourceAmounts(
-                // 1,024 CPU units are one core.
+                // Convert ECS CPU units to millicores, rounding up. 1,024 CPU units are one core.
                 cpu: ((definition?.cpuUnits ?? 0) * 1000 + 1023) / 1024,
                 memory: (definition?.mebibytes ?? 0) << 20,
                 pods: 1,
@@ -154,6 +155,8 @@ struct ECSPlacementRules {
 
     init(_ instances: [ContainerInstance]) { self.instances = instances }
 
+    /// Finds the hosts on which a service's tasks may run.
+    ///
     /// - Parameter needs: the attributes that the task definition requires of a host.
     /// - Returns: two values. The first is a node affinity that names the allowed hosts, empty if all are allowed. The
     ///   second lists the placement constraints that Evenkeel cannot evaluate.

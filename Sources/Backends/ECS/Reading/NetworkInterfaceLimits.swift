@@ -8,7 +8,8 @@
 struct NetworkInterfaceLimits {
     static let resource = "ENI"
 
-    /// The highest number of `awsvpc` tasks seen on one host, by ``kind(of:)``.
+    /// The highest number of `awsvpc` tasks ever seen on one host, for each kind of host. See ``kind(of:)`` for the
+    /// keys.
     let seen: [String: Int64]
 
     func limit(of host: ContainerInstance) -> Int64 {
@@ -53,14 +54,16 @@ struct NetworkInterfaceLimits {
         guard parts.count == 2 else { return nil }
         let (family, size) = (parts[0], parts[1])
         if ["t3", "t3a", "t4g"].contains(family) {
-            // `t3a.small` is the only type with a lower limit than the others of its size.
+            // `t3a.small` can run only one `awsvpc` task. It is the only instance type with a lower limit than the
+            // other types of its size.
             return family == "t3a" && size == "small" ? 1 : burstable[size]
         }
         guard isGeneral(family), let limits = sizes[size] else { return nil }
         return host.has(trunkAttribute) ? limits.trunk : limits.own
     }
 
-    /// True for common families such as `m5`, `c6gn` or `r7i`. False for special ones such as `m7i-flex` and `m8azn`.
+    /// True for common EC2 instance families such as `m5`, `c6gn` or `r7i`. False for special families such as
+    /// `m7i-flex` and `m8azn`.
     private static func isGeneral(_ family: Substring) -> Bool {
         guard let letter = family.first, let generation = family.dropFirst().first?.wholeNumberValue else {
             return false

@@ -142,7 +142,8 @@ struct PlacementExpression {
         private func value(of subject: String) -> String?? {
             if subject.hasPrefix("attribute:") {
                 let name = String(subject.dropFirst("attribute:".count))
-                // An attribute without a value still exists.
+                // If the host has the attribute but without a value, return an empty string, so that the attribute
+                // still counts as existing.
                 return .some(host.attributes?.first { $0.name == name }.map { $0.value ?? "" })
             }
             return switch subject {

@@ -31,7 +31,9 @@ package actor AWSCredentialProvider {
         (self.transport, self.time, self.runCommand) = (transport, time, runCommand)
     }
 
-    /// - Throws: `ControlError.refused` if no credentials are found.
+    /// Returns the cached AWS credentials, or finds new ones if the cached ones expire soon.
+    ///
+    /// - Throws: `ClusterAPIError.refused` if no credentials are found.
     func credentials() async throws -> AWSCredentials {
         if let cached, cached.expires.map({ time.now + Self.refreshMargin < $0 }) ?? true { return cached }
         let found = try await find()
@@ -65,7 +67,8 @@ package actor AWSCredentialProvider {
         if let id = profile["aws_access_key_id"], let secret = profile["aws_secret_access_key"], !profile.needsLogin {
             return AWSCredentials(keyID: id, secret: secret, token: profile["aws_session_token"])
         }
-        // For roles, SSO and all other sources, ask the AWS CLI.
+        // Escape the profile's name for a shell command. Evenkeel runs the AWS CLI to get credentials from roles, SSO
+        // and all other sources that it cannot read itself.
         let name = profile.name.replacing("'", with: "'\\''")
         let export = "\(Self.export) --profile '\(name)'"
         guard let command = profile["credential_process"] ?? (profile.needsLogin ? export : nil) else { return nil }

@@ -7,19 +7,21 @@ package struct AWSProfile: Hashable, Sendable {
     private let values: [String: String]
 
     package subscript(key: String) -> String? { values[key] }
-    /// Nil if neither file has this profile.
+    /// Reads the named profile from the AWS config file and the AWS credentials file. Nil if neither file has this
+    /// profile.
     package init?(_ name: String, environment: [String: String], home: String) {
         let config = Self.text(of: environment["AWS_CONFIG_FILE"] ?? "\(home)/.aws/config")
         let keys = Self.text(of: environment["AWS_SHARED_CREDENTIALS_FILE"] ?? "\(home)/.aws/credentials")
         self.init(name, config: config, credentials: keys)
     }
 
-    /// The profile to use: the one in the settings, or else in the environment, or else `default`.
+    /// Returns the AWS profile to use: the profile in Evenkeel's settings, or else in the environment, or else
+    /// `default`.
     ///
     /// As in the AWS CLI, it is an error if the user names a profile that does not exist. Falling back to other
     /// credentials could select a different AWS account.
     ///
-    /// - Throws: `ControlError.refused`.
+    /// - Throws: `ClusterAPIError.refused`.
     package static func chosen(
         _ name: String?,
         environment: [String: String],
@@ -28,7 +30,8 @@ package struct AWSProfile: Hashable, Sendable {
         let variable = ["AWS_PROFILE", "AWS_DEFAULT_PROFILE"].first { environment[$0]?.isEmpty == false }
         let named = name ?? variable.flatMap { environment[$0] }
         if let profile = AWSProfile(named ?? "default", environment: environment, home: home) { return profile }
-        // If the profile is only named in the environment, `AWS_ACCESS_KEY_ID` takes precedence over it.
+        // A missing profile is no error if only an environment variable names the profile, and `AWS_ACCESS_KEY_ID` is
+        // set. In that case the access key takes precedence over the profile.
         guard let named, name != nil || environment["AWS_ACCESS_KEY_ID"] == nil else { return nil }
         throw ClusterAPIError.refused(
             "\(name == nil ? variable ?? "" : "ecs.profile"): there is no profile \(named) in ~/.aws: "
@@ -36,6 +39,8 @@ package struct AWSProfile: Hashable, Sendable {
         )
     }
 
+    /// Parses the named profile from the texts of the two AWS files. Nil if neither file has this profile.
+    ///
     /// - Parameters:
     ///   - config: the text of the config file, with `[profile NAME]` and `[default]` sections.
     ///   - credentials: the text of the credentials file, with `[NAME]` sections. Its values take precedence.
@@ -63,7 +68,8 @@ package struct AWSProfile: Hashable, Sendable {
                 let title = plain.dropFirst().prefix { $0 != "]" }.split(separator: " ").joined(separator: " ")
                 isInside = names.contains(title)
                 if isInside { found = found ?? [:] }
-                // An indented line belongs to the value above it.
+                // Skip comments and indented lines. An indented line is not a setting of the profile, but continues the
+                // setting above it.
             } else if isInside, !plain.hasPrefix("#"), !plain.hasPrefix(";"), line.first?.isWhitespace == false {
                 let parts = plain.split(separator: "=", maxSplits: 1).map { $0.trimmingCharacters(in: .whitespaces) }
                 if parts.count == 2 { found?[parts[0]] = parts[1] }

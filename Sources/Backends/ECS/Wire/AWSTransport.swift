@@ -2,6 +2,8 @@ package import Foundation
 
 /// Sends HTTP requests to AWS. The module `EvenkeelCommands` supplies the implementation.
 package protocol AWSTransport: Sendable {
+    /// Sends one HTTP request to AWS, and returns the response.
+    ///
     /// - Throws: an error if there is no response.
     func send(_ request: AWSRequest) async throws -> AWSResponse
 }

@@ -27,9 +27,9 @@ package struct ECSAPI: Sendable {
         (self.transport, self.time) = (transport, time)
     }
 
-    /// Calls an operation and decodes its response. Retries if AWS throttles or does not answer.
+    /// Calls an ECS operation and decodes its response. Retries if AWS throttles or does not answer.
     ///
-    /// - Throws: `ControlError`.
+    /// - Throws: `ClusterAPIError`.
     func call<Answer: Decodable>(_ operation: String, _ parameters: ECSRequest) async throws -> Answer {
         let response = try await send(operation, parameters)
         do { return try JSONDecoder().decode(Answer.self, from: response) } catch {
@@ -121,7 +121,7 @@ struct ECSErrorResponse {
     var isRetryable: Bool
     var isCredentialError: Bool
 
-    /// Nil if the response is a success.
+    /// Parses the error in a response of the ECS API. Nil if the response is a success.
     init?(_ response: AWSResponse, of operation: String, region: String) {
         if response.isSuccess { return nil }
         struct ErrorBody: Decodable {
@@ -130,7 +130,8 @@ struct ECSErrorResponse {
             var Message: String?
         }
         let errorBody = tryOrLog { try JSONDecoder().decode(ErrorBody.self, from: response.body) }
-        // The type has a form such as `com.amazonaws.ecs#ClusterNotFoundException`.
+        // Take the error's name from the field `__type`, which has a form such as
+        // `com.amazonaws.ecs#ClusterNotFoundException`.
         let type = errorBody?.__type?.split(separator: "#").last.map(String.init) ?? "status \(response.status)"
         let text = errorBody?.message ?? errorBody?.Message ?? type
         isCredentialError = [

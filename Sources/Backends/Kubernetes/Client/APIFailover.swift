@@ -68,7 +68,8 @@ actor APIFailover {
         await client.close()
     }
 
-    /// Opens a route only once, even if many requests wait for it.
+    /// Returns the client for the route at this index. Opens the route only once, even if many requests need it at the
+    /// same time.
     private func openClient(_ index: Int) async throws -> APIServerClient {
         if let client = clients[index] { return client }
         if isClosed { throw CancellationError() }

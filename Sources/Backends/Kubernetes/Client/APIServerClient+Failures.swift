@@ -65,7 +65,8 @@ extension APIServerClient {
         }
     }
 
-    /// The error that the tunnel reports, if any. This error is more precise than the socket's.
+    /// The error that the SSH tunnel to the API server reports, if any. This error is more precise than the error of
+    /// the local socket.
     private var tunnelFailure: RequestFailure? { connection.takeFailure().map(unreachableFailure) }
 
     private func unreachableFailure(_ reason: String) -> RequestFailure {

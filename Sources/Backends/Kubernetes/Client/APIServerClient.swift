@@ -16,7 +16,9 @@ final class APIServerClient: Sendable {
     var server: String { connection.name }
     var config: Kubeconfig { connection.config }
 
-    /// - Throws: `ControlError` if a certificate or key cannot be read.
+    /// Creates a client for the API server behind this connection.
+    ///
+    /// - Throws: `ClusterAPIError` if a certificate or key cannot be read.
     init(_ connection: any APIConnection, userAgent: String, time: any WallClock) throws {
         self.connection = connection
         self.time = time
@@ -78,7 +80,8 @@ final class APIServerClient: Sendable {
         }
     }
 
-    /// Sends a request with `send`. After a 401, retries once with new credentials from the plugin or the token file.
+    /// Sends a request with `send`. After a 401, retries once with new credentials from the kubeconfig's credential
+    /// plugin or token file.
     private func authenticated<Value>(
         _ request: APITransport.Request,
         isUnauthorized: (Value) -> Bool,
@@ -142,8 +145,8 @@ final class APIServerClient: Sendable {
     /// True if the server rejects the client certificate, or demands one.
     var isClientCertificateRejected: Bool {
         get async {
-            // Skip the check with a credential plugin: the plugin may supply its own client certificate, which this
-            // check would not send.
+            // Do not test the client certificate if the kubeconfig has a credential plugin. The plugin may supply its
+            // own client certificate, which this test would not send.
             guard baseURL.hasPrefix("https"), plugin == nil else { return false }
             return await tryOrLog {
                 try await HTTPClient(options).isClientCertificateRejected(by: baseURL, within: .seconds(2))

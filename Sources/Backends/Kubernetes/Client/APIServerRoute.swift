@@ -5,16 +5,16 @@ package protocol APIServerRoute: Sendable {
     /// The machine or address that the route uses, for messages.
     var name: String { get }
 
-    /// Opens a connection. Called again if the previous connection is broken.
+    /// Opens a connection to the API server. Called again if the previous connection is broken.
     ///
-    /// - Throws: `ControlError`; `.unreachable` if a retry may succeed.
+    /// - Throws: `ClusterAPIError`; `.unreachable` if a retry may succeed.
     func open() async throws -> any APIConnection
 
-    /// Permanently closes everything that the route itself keeps open.
+    /// Permanently closes everything that the route keeps open between connections, such as an SSH connection.
     func close() async
 }
 
-/// An open connection to one API server, made by an `APIRoute`.
+/// An open connection to one API server, made by an `APIServerRoute`.
 package protocol APIConnection: Sendable {
     /// The server's URL and the user's credentials.
     var config: Kubeconfig { get }
@@ -25,7 +25,8 @@ package protocol APIConnection: Sendable {
 
     /// True if the connection is still usable. Checked after a request has failed.
     func isOpen() async -> Bool
-    /// Returns why the last attempt to connect failed in the tunnel, and clears that reason.
+    /// Returns the reason why the SSH tunnel last failed to connect to the API server, and clears the stored reason.
+    /// Nil if there is none.
     func takeFailure() -> String?
     func close() async
 }
@@ -40,7 +41,7 @@ package struct APIAddress: Hashable, Sendable {
     }
 }
 
-/// A direct connection from this machine to an API server, without a tunnel.
+/// A direct connection from the computer that runs Evenkeel to an API server, without a tunnel.
 struct DirectAPIServerRoute: APIServerRoute, APIConnection {
     let config: Kubeconfig
 
@@ -60,7 +61,8 @@ struct DirectAPIServerRoute: APIServerRoute, APIConnection {
 }
 
 extension Kubeconfig {
-    /// Returns one route for each endpoint, or a route to the kubeconfig's server if `endpoints` is empty.
+    /// Returns one direct route for each API server URL in `endpoints`. If `endpoints` is empty, returns one route to
+    /// the kubeconfig's server.
     package func routes(to endpoints: [String] = []) -> [any APIServerRoute] {
         if endpoints.isEmpty { return [DirectAPIServerRoute(config: self)] }
         return endpoints.map { endpoint in

@@ -34,7 +34,7 @@ struct APIStatus: Sendable {
 
     private init() {}
 
-    /// Parses a Status. In a watch, the Status is the object of an event.
+    /// Parses a Kubernetes Status object. A watch also sends such an object, inside an error event.
     init(json cursor: inout JSONCursor) throws {
         try cursor.object { cursor, key in
             switch key {
@@ -82,8 +82,8 @@ extension APIStatus {
     /// True if a required admission webhook does not answer.
     var isWebhookFailure: Bool { message.contains("failed calling webhook") }
 
-    /// The manifests that grant optional permissions, by request. `docs/rbac.yaml` omits these permissions, because
-    /// they allow far more than Evenkeel needs.
+    /// For each request that needs an optional permission: the RBAC manifest that grants the permission. The main
+    /// manifest, `docs/rbac.yaml`, omits these permissions, because they allow far more than Evenkeel needs.
     private static let extraRBACFiles = [
         ("get deployments ", "docs/rbac-start-first.yaml"), ("patch deployments ", "docs/rbac-start-first.yaml"),
         ("create pods ", "docs/rbac-way-back.yaml"),

@@ -4,11 +4,12 @@ import HTTP
 import Support
 import Synchronization
 
-/// Sends requests to the Kubernetes API over one route, and fails over to the next route if that one fails.
+/// Sends requests to the Kubernetes API over one route (a direct connection or an SSH tunnel). If the route fails,
+/// switches to the next route.
 final class APITransport: Sendable {
     private let failover: APIFailover
     private let time: any WallClock
-    /// How far the server's clock was ahead of this machine's clock at the last response.
+    /// How far the API server's clock was ahead of the local clock at the last response.
     private let clockOffset = Mutex(Duration.zero)
     private let rateLimiter: RequestRateLimiter
     private let access = TransientAuthErrorDetector()
@@ -16,9 +17,11 @@ final class APITransport: Sendable {
     /// Makes requests wait for an API server that is down. Nil unless the command continues an existing run.
     let serverWait: APIServerWaiter?
 
+    /// Creates a transport that reaches the API servers over these routes (direct connections or SSH tunnels).
+    ///
     /// - Parameters:
     ///   - routes: the routes in the order in which they are tried; at least one.
-    ///   - onFailover: called with the reason when a route is abandoned for another one.
+    ///   - onFailover: called with the reason when the transport switches from one route to another.
     init(
         _ routes: [any APIServerRoute],
         userAgent: String,
@@ -34,7 +37,7 @@ final class APITransport: Sendable {
         self.serverWait = serverWait
     }
 
-    /// The server of the most recent request, for messages.
+    /// The name of the API server that got the most recent request, for messages.
     var server: String { failover.server }
 
     func shutdown() async { await failover.close() }
@@ -43,8 +46,8 @@ final class APITransport: Sendable {
     /// own clocks are wrong.
     var serverTime: Instant { time.now + clockOffset.withLock(\.self) }
 
-    /// Updates `clockOffset` from the `Date` header. Small differences are ignored: the header has whole seconds and
-    /// arrives late.
+    /// Updates `clockOffset`, the offset of the API server's clock, from the response's `Date` header. Small
+    /// differences are ignored, because the header has only whole seconds and arrives with a delay.
     private func compareClocks(_ response: Response) {
         guard let date = response.headers["date"].flatMap({ KubernetesClient.instant(httpDate: $0) }) else { return }
         let difference = date.since(time.now)
@@ -99,15 +102,16 @@ final class APITransport: Sendable {
             }
             compareClocks(response)
             try response.recordAccess(request, in: access, at: server, time.now)
-            // The server answers, but one of its backends fails. The next request may succeed on another server.
+            // A 5xx status means that a backend of this API server, such as etcd, has failed. Send the next request to
+            // another API server, where it may succeed.
             if response.status >= 500, failover.count > 1 { await failover.markFailed(client) }
             return response
         }
     }
 
-    /// Checks whether a 401 or 403 is permanent, or comes from a server that is still starting. The denial is permanent
-    /// if a ready server repeats it. A new process needs this check, because it does not know whether the request was
-    /// allowed earlier.
+    /// Checks whether a 401 or 403 is permanent, or comes from an API server that is still starting. If the server is
+    /// ready, the request is sent again, and a second denial counts as permanent. A newly started Evenkeel process
+    /// needs this check, because it does not know whether the request was allowed earlier.
     private func confirm(
         _ errorResponse: Response,
         to request: Request,
@@ -123,11 +127,12 @@ final class APITransport: Sendable {
         return response
     }
 
-    /// Waits a moment if the server is down or starting. Only a command that continues an existing run waits like this.
+    /// Pauses before a retry if the API server is down or starting. Only a command that resumes a run waits for the
+    /// server like this.
     ///
     /// - Returns: false if the server is ready. The error is then specific to this request, and the usual timeout
     ///   applies.
-    /// - Throws: `ControlError` when the waiting for the server is given up.
+    /// - Throws: `ClusterAPIError` when Evenkeel gives up waiting for the server.
     func pausesForServer(after failure: RequestFailure) async throws -> Bool {
         guard let serverWait, serverWait.isActive else { return false }
         if !failure.shouldFailOver, await tryOrLog({ try await withFailover { try await Self.isReady($0) } }) == true {

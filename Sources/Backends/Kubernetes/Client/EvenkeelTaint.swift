@@ -2,7 +2,7 @@ import BackendAPI
 import ClusterModel
 import HTTP
 
-/// A node taint that Evenkeel sets. An annotation records the taint's owner.
+/// A node taint that Evenkeel sets. An annotation on the node records which run or user has set the taint.
 ///
 /// Other controllers also write to `spec.taints`, and their taints and timestamps must stay unchanged. So Evenkeel uses
 /// a JSON Patch that changes only its own entry, and fails if the node has changed.
@@ -30,7 +30,8 @@ extension KubernetesClient {
         }
     }
 
-    /// Sets the owner annotation, and adds the taint if it is missing.
+    /// Adds the taint to the node if it is missing. Records in an annotation that `owner` (a run or a user) has set the
+    /// taint.
     func taint(_ node: NodeTaintState, owner: String) async throws {
         let addition = node.taintIndex == nil ? [node.addition] : []
         try await applyJSONPatch(node.name, at: node.resourceVersion, [node.annotationChange(owner)] + addition)
@@ -60,7 +61,7 @@ extension KubernetesClient {
     }
 }
 
-/// The state of one `OwnedTaint` on a node.
+/// The state of one of Evenkeel's taints on a node: whether the node has the taint, and who has set it.
 struct NodeTaintState {
     private let taint: EvenkeelTaint
     private(set) var name = ""

@@ -5,7 +5,9 @@ import LibCrypto
 
 /// Validates a kubeconfig's certificates and keys, and converts them for the HTTP client.
 enum KubeconfigTLS {
-    /// - Throws: `ControlError` if the CA certificates cannot be read.
+    /// Returns which CA certificates the HTTP client trusts, according to the kubeconfig.
+    ///
+    /// - Throws: `ClusterAPIError` if the CA certificates cannot be read.
     static func trust(of config: Kubeconfig) throws -> HTTPOptions.TLSTrust {
         if config.skipsVerification { return .insecure }
         guard let authority = config.certificateAuthority else { return .system(and: nil) }
@@ -15,13 +17,15 @@ enum KubeconfigTLS {
 
     /// Returns the client certificate and key. Nil if the kubeconfig has none.
     ///
-    /// - Throws: `ControlError` if the certificate or the key cannot be read.
+    /// - Throws: `ClusterAPIError` if the certificate or the key cannot be read.
     static func identity(of config: Kubeconfig) throws -> HTTPOptions.ClientCertificate? {
         guard let certificate = config.certificate, let key = config.key else { return nil }
         return try identity(certificate, key)
     }
 
-    /// - Throws: `ControlError` if the certificate or the key is not in PEM format.
+    /// Converts a client certificate and its key for the HTTP client.
+    ///
+    /// - Throws: `ClusterAPIError` if the certificate or the key is not in PEM format.
     static func identity(
         _ certificate: Kubeconfig.PEMData,
         _ key: Kubeconfig.PEMData
@@ -41,7 +45,9 @@ enum KubeconfigTLS {
         return certificates
     }
 
-    /// - Throws: `ControlError` if the client certificate has expired.
+    /// Checks that the kubeconfig's client certificate has not expired.
+    ///
+    /// - Throws: `ClusterAPIError` if the certificate has expired.
     static func checkExpiry(of config: Kubeconfig, at now: Instant) throws {
         guard let material = config.certificate, let end = try expiry(of: material), end < now else { return }
         throw ClusterAPIError.refused(

@@ -5,11 +5,13 @@ import Support
 
 /// Sets the node conditions for maintenance that Kubernetes 1.37 defines (KEP-5683).
 ///
-/// Conditions have no owner. Evenkeel recognizes its own by their `reason`, and does not change the others.
+/// A condition does not record who has written it. Evenkeel recognizes its own conditions by their `reason`, and does
+/// not change the others.
 extension KubernetesClient {
     private static let firstRelease = Version(major: 1, minor: 37)
 
-    /// Asks for the version each time, because the API server may be upgraded during a run.
+    /// True if the API server's version supports the node conditions for maintenance. Asks for the version each time,
+    /// because the API server may be upgraded during a run.
     package func supportsConditions() async throws -> Bool {
         let version = try await Self.serverVersion(requester)
         return (version.emulated ?? version.release).map { $0 >= Self.firstRelease } ?? false
@@ -32,7 +34,8 @@ extension KubernetesClient {
                         {"metadata":{"resourceVersion":\(quoted(seen.version))},\
                         "status":{"conditions":[\(changes.joined(separator: ","))]}}
                         """,
-                    // Only a strategic merge patch can change single conditions.
+                    // Use a strategic merge patch: only this patch type can change single conditions without replacing
+                    // the whole list.
                     contentType: "application/strategic-merge-patch+json"
                 ),
                 ignoringNotFound: true
@@ -82,10 +85,10 @@ struct NodeLifecycleConditions {
         }
     }
 
-    /// Returns an element of a strategic merge patch. Nil if the node already has this condition, or another writer has
-    /// set it.
+    /// Returns the element of a strategic merge patch that sets or removes one maintenance condition. Nil if no change
+    /// is needed, or if another tool has set the condition.
     ///
-    /// - Parameter text: nil to remove the condition.
+    /// - Parameter text: the condition's message; nil to remove the condition.
     func change(of kind: MaintenanceCondition.Kind, to text: String?, at now: Instant) -> String? {
         let present = entries[kind.type]
         let isOurs = present?.reason.hasPrefix(Self.reasonPrefix) == true

@@ -1,11 +1,13 @@
 /// API discovery: finds out which optional APIs this server serves. Every user is allowed to ask.
 extension KubernetesClient {
-    /// The kinds of Dynamic Resource Allocation, each in its newest version; none before Kubernetes 1.32.
+    /// Returns the object kinds of Dynamic Resource Allocation, each in the newest API version that the server serves.
+    /// Empty before Kubernetes 1.32.
     func deviceKinds() async throws -> [WatchedResourceKind] {
         let served = try await discover("resource.k8s.io", list: "versions", field: "groupVersion")
         func versions(_ known: String...) -> [String] { known.map { "resource.k8s.io/\($0)" }.filter(served.contains) }
         guard let newest = versions("v1", "v1beta2", "v1beta1").first else { return [] }
-        // DeviceTaintRule became stable later than the other kinds, so it may have an older version.
+        // DeviceTaintRule became stable later than the other kinds of Dynamic Resource Allocation. So the server may
+        // serve it only in an older API version.
         for version in versions("v1", "v1beta2", "v1alpha3") {
             let rules = WatchedResourceKind.deviceTaintRules(version)
             if try await serves(rules) { return WatchedResourceKind.devices(newest) + [rules] }
@@ -17,7 +19,8 @@ extension KubernetesClient {
         try await discover(kind.type.apiVersion, list: "resources", field: "name").contains(kind.plural)
     }
 
-    /// Returns one field of each entry in a discovery document. Empty if the server has no such document.
+    /// Reads the discovery document at `/apis/<api>`, and returns the value of `field` for each entry of its array
+    /// `list`. Empty if the server has no such document.
     private func discover(_ api: String, list: String, field: String) async throws -> [String] {
         let request = APITransport.Request(path: "/apis/\(api)", purpose: "get /apis/\(api)")
         return try await retryPolicy.run { () -> [String] in

@@ -70,7 +70,8 @@ private struct EventInvolvedObject {
     var uid: String
 
     var json: String {
-        // A node has no namespace, although its Events have one.
+        // Omit the namespace from `involvedObject` for a node. A node has no namespace, although its Events are stored
+        // in one.
         let namespaceField = kind == "Node" ? "" : "\"namespace\":\(quoted(namespace)),"
         return
             "{\"apiVersion\":\"\(apiVersion)\",\"kind\":\"\(kind)\",\(namespaceField)\"name\":\(quoted(name)),\"uid\":\(quoted(uid))}"

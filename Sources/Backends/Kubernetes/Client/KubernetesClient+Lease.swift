@@ -3,8 +3,9 @@ import ClusterModel
 import HTTP
 
 extension KubernetesClient: LeaseCapableBackend {
-    /// Evenkeel changes the cluster only if it has renewed its Lease within this time. This time plus the request
-    /// timeout is less than the Lease duration. So a request ends before the Lease can expire.
+    /// Evenkeel changes the cluster only if it has renewed its Lease within this time. This time plus the timeout of a
+    /// request is less than the Lease duration. So every write request ends before the Lease can expire and another run
+    /// can take it.
     static let leaseFreshness: Duration = .seconds(5)
 
     package var leaseStore: any LeaseStore { KubernetesLeaseStore(client: self) }
@@ -43,7 +44,7 @@ private struct KubernetesLeaseStore: LeaseStore {
     }
 
     func clear(_ stored: Lease) async throws {
-        // The API server rejects a duration of zero.
+        // Even a released Lease needs a duration above zero, because the API server rejects a duration of zero.
         let released = LeaseRecord(
             holder: "",
             acquired: stored.terms.acquired,

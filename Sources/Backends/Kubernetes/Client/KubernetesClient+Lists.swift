@@ -4,11 +4,12 @@ import Foundation
 import Support
 import Synchronization
 
-/// The snapshot from listing all kinds, and the state that the watches need to continue from it.
+/// The result of listing all kinds of objects: a snapshot of the cluster, and the state that the watches need to start
+/// from this snapshot.
 struct ClusterListResult: Sendable {
     var cluster: Cluster
     var eventMapper: WatchEventMapper
-    /// Resource versions of the kinds that can be watched.
+    /// For each kind that can be watched: the `resourceVersion` of its list, from which the watch starts.
     var versions: [WatchedResourceKind: String]
 }
 
@@ -98,7 +99,7 @@ extension KubernetesClient {
     }
 
     /// True if the user should be warned that this kind could not be listed. No warning is needed if the server does
-    /// not serve the kind. A 403 does not show that, because the server answers 403 for such kinds too.
+    /// not serve the kind at all. The server may answer 403 for such a kind too, so after a 403, API discovery decides.
     private func isWorthReporting(_ note: SnapshotWarning, about kind: WatchedResourceKind) async throws -> Bool {
         guard case .notPermitted = note else { return !kind.isListOnly }
         return kind.mayBeAbsent ? try await serves(kind) : true
@@ -121,7 +122,7 @@ extension KubernetesClient {
         var request = APITransport.Request(path: "\(kind.path)?limit=500\(more)", purpose: "list \(kind.plural)")
         request.acceptsGzip = true
         return try await retryPolicy.run {
-            // After any failure, retry without compression.
+            // If this request fails for any reason, the retry asks for an uncompressed response.
             defer { request.acceptsGzip = false }
             let answer = try await self.transport.exchange(request)
             switch answer.status {

@@ -1,7 +1,8 @@
 package import BackendAPI
 import Support
 
-/// The records of `evenkeel maintain`: one key each in the ConfigMap `kube-system/evenkeel-maintenance`.
+/// Stores the records of the command `evenkeel maintain`. Each record is one key in the ConfigMap
+/// `kube-system/evenkeel-maintenance`.
 extension KubernetesClient: MaintenanceRecordStore {
     private static let recordsName = "evenkeel-maintenance"
     /// The maximum number of attempts after write conflicts. The records for maintenance windows and for dead nodes

@@ -16,6 +16,8 @@ extension KubernetesClient: ClusterMaintenanceAPI {
         }
     }
 
+    /// Makes the node schedulable again, but only if `owner` has cordoned it.
+    ///
     /// - Parameter owner: the value of the annotation that records who cordoned the node. Nil for a cordon without that
     ///   annotation.
     package func uncordon(node: String, cordonedBy owner: String?) async throws -> UncordonOutcome {
@@ -28,8 +30,9 @@ extension KubernetesClient: ClusterMaintenanceAPI {
                 try await self.patch(current, annotation: "null", unschedulable: "null")
                 return .uncordoned
             }
-            // Another tool or user has uncordoned the node, but Evenkeel's owner annotation is still on it. Remove the
-            // annotation. Otherwise a later cordon by another tool would seem to be Evenkeel's.
+            // Evenkeel cordoned this node, and recorded that in an annotation. Another tool or user has since
+            // uncordoned the node, and left the annotation. Remove the annotation. Otherwise a later cordon by another
+            // tool would seem to be Evenkeel's.
             if let owner, current.cordonOwner == owner {
                 try await self.patch(current, annotation: "null", unschedulable: nil)
             }
@@ -158,15 +161,16 @@ extension KubernetesClient: ClusterMaintenanceAPI {
         throw status.failure(request, at: transport.server)
     }
 
-    /// Patches the node only if it is unchanged since it was read. Taints are not written: a controller maintains the
-    /// cordon's taint.
+    /// Patches `spec.unschedulable` and the annotation that records who cordoned the node. Fails if the node has
+    /// changed since it was read. The `unschedulable` taint is not written, because a Kubernetes controller maintains
+    /// it.
     private func patch(_ node: Node, annotation: String, unschedulable: String?) async throws {
         let spec = unschedulable.map { ",\"spec\":{\"unschedulable\":\($0)}" } ?? ""
         let endOfWork = annotation == "null" && node.isKeptFromScaleDown ? ",\(Self.allowScaleDownPatch)" : ""
         let request = APITransport.Request(
             method: .PATCH,
-            // One request sets both `spec.unschedulable` and the owner annotation. So `managedFields` shows that one
-            // writer has set both; see `CordonFieldManagers`.
+            // One request sets both `spec.unschedulable` and the annotation that records who cordoned the node. So
+            // `managedFields` later shows that the same client has set both; see `CordonOwnership`.
             path: "/api/v1/nodes/\(node.name)",
             purpose: "patch nodes",
             json: """
@@ -179,8 +183,11 @@ extension KubernetesClient: ClusterMaintenanceAPI {
         try await write(request)
     }
 
+    /// Sends one write request to the API server, and throws if it fails.
+    ///
     /// - Parameter ignoringNotFound: treats a 404 as success, for an object that may be deleted already.
-    /// - Throws: `WriteConflictError` if another client changed the object in between; otherwise `RequestFailure`.
+    /// - Throws: `WriteConflictError` if another client changed the object since it was read; otherwise
+    ///   `RequestFailure`.
     func write(_ request: APITransport.Request, ignoringNotFound: Bool = false) async throws {
         let answer = try await transport.exchange(request)
         if answer.isSuccess { return }

@@ -36,7 +36,9 @@ extension KubernetesClient: ProbePodAPI {
         try await retryPolicy.run { try await self.deleteOnce(pod) }
     }
 
-    /// - Returns: nil if the namespace does not exist.
+    /// Creates the probe pod, which tests whether a node can start pods, from its manifest.
+    ///
+    /// - Returns: nil if the pod's namespace does not exist.
     private func create(_ pod: PodID, _ manifest: String) async throws -> ProbePodCreationResult? {
         let request = APITransport.Request(
             method: .POST,
@@ -89,7 +91,8 @@ extension KubernetesClient: ProbePodAPI {
         return names ?? []
     }
 
-    /// A kubelet reports a failed sandbox only as an Event, not in the pod's status.
+    /// Reads from the pod's Events why its sandbox could not be created. A kubelet reports this failure only as an
+    /// Event, not in the pod's status.
     private func sandboxError(of pod: PodID, uid: String) async throws -> String? {
         let path = "/api/v1/namespaces/\(pod.namespace)/events?fieldSelector=involvedObject.uid%3D\(uid)"
         return try await requester.get(path, to: "list events in namespace \(pod.namespace)") { cursor in

@@ -2,13 +2,14 @@ package import BackendAPI
 import Foundation
 import Support
 
-/// Stores the shared state of a run in the ConfigMap `kube-system/evenkeel-campaign`.
+/// Stores the state of a run in the ConfigMap `kube-system/evenkeel-campaign`, so that Evenkeel on another computer can
+/// continue the run.
 extension KubernetesClient: RunStateStore {
     private static let name = "evenkeel-campaign"
-    /// The key of the gzip-compressed state. A ConfigMap holds only 1 MiB, and a plan and state for 5,000 nodes are
-    /// larger.
+    /// The ConfigMap key for the run's state, compressed with gzip. A ConfigMap holds only 1 MiB, and without
+    /// compression a plan and state for 5,000 nodes are larger.
     private static let key = "campaign.gz"
-    /// The key of the uncompressed state, which older versions wrote.
+    /// The ConfigMap key under which older Evenkeel versions stored the run's state, without compression.
     private static let plainKey = "campaign"
 
     package var location: String { "configmap kube-system/\(Self.name)" }

@@ -5,13 +5,14 @@ import HTTP
 /// Stops autoscalers from removing a node during its maintenance. An empty, cordoned node is a candidate for
 /// scale-down.
 extension KubernetesClient {
-    /// The annotations of Cluster Autoscaler ("How can I prevent Cluster Autoscaler from scaling down a particular
-    /// node?") and Karpenter ("Disruption", node-level controls).
+    /// The node annotations that prevent scale-down by Cluster Autoscaler and by Karpenter. Sources: "How can I prevent
+    /// Cluster Autoscaler from scaling down a particular node?", and Karpenter's "Disruption" page (node-level
+    /// controls).
     private static let noScaleDownAnnotations = [
         "cluster-autoscaler.kubernetes.io/scale-down-disabled", "karpenter.sh/do-not-disrupt",
     ]
 
-    /// The JSON for a merge patch that removes these annotations again.
+    /// The JSON for a merge patch that removes the node annotations which prevent scale-down.
     static var allowScaleDownPatch: String { annotations("null") }
 
     private static func annotations(_ value: String) -> String {

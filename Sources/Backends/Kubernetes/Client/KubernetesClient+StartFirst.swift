@@ -7,7 +7,8 @@ import Synchronization
 ///
 /// The old node is cordoned, so the new pod starts on another node before the old pod ends.
 extension KubernetesClient {
-    /// A pod template annotation with the UID of the moved pod. Prevents a second restart for the same pod.
+    /// When Evenkeel moves a pod by a rollout restart, it stores the pod's UID in this pod template annotation. The
+    /// annotation prevents a second restart for the same pod.
     private static let movedPodAnnotation = "evenkeel.io/moved-pod"
 
     /// The fields of a Deployment that show the state of its rollout.
@@ -21,7 +22,8 @@ extension KubernetesClient {
         var isDone = false
     }
 
-    /// Restarts the pod's Deployment instead of evicting the pod.
+    /// Moves a Deployment's only pod by a rollout restart instead of an eviction. So the new pod starts before the old
+    /// pod stops.
     ///
     /// - Returns: nil if the pod must be evicted as usual.
     func replaceFirst(_ pod: PodID, _ uid: String) async throws -> EvictionOutcome? {
@@ -32,7 +34,8 @@ extension KubernetesClient {
         return try await writeRetryPolicy.run {
             guard let owner = try await self.replicaSet(of: pod, uid),
                 let deployment = candidates.first(where: { "\($0.name)-\(owner.hash)" == owner.name }),
-                // A user or an autoscaler may have scaled the Deployment up in the meantime.
+                // Check again that the Deployment has only one replica. A user or an autoscaler may have scaled it up
+                // since it was last listed.
                 let rollout = try await self.rollout(of: deployment), rollout.replicas == 1, !rollout.isPaused
             else { return nil }
             if rollout.movedPod == uid { return .admitted }

@@ -18,8 +18,8 @@ extension KubernetesClient {
         }
     }
 
-    /// Lists all objects again, and retries until the server answers. Calls `interrupted` at most once, if the watch
-    /// was lost or a list fails.
+    /// Lists all objects again after a watch has ended, and retries until the server answers. Calls `interrupted` at
+    /// most once: if the watch was lost, or if a list request fails.
     ///
     /// A 401 or 403 is retried too, because a restarted server may deny all requests for some seconds. If the denial
     /// persists, the error is thrown.
@@ -75,8 +75,8 @@ extension KubernetesClient {
         }
     }
 
-    /// Polls the ResourceQuotas every minute. A wave may be waiting for pods that a quota blocks, and a user may raise
-    /// that quota.
+    /// Polls the ResourceQuotas every minute. A quota may be blocking the replacement pods that the run waits for. If a
+    /// user raises that quota, the run must notice the change.
     private func pollQuotas(
         since start: [PodResourceQuota],
         until due: Instant,
@@ -85,7 +85,8 @@ extension KubernetesClient {
         var known = start
         while time.now < due {
             try await time.sleep(until: time.now + .seconds(60))
-            // Ignore errors: the watches report a server that does not answer.
+            // Ignore a failed list of the ResourceQuotas. If the API server is down, the watches of the other kinds
+            // report that.
             guard let listed = await tryOrLog({ try await list(.quotas, noRetryPolicy) }), listed.version != nil else {
                 continue
             }
@@ -122,7 +123,8 @@ extension KubernetesClient {
                     return .lost(reason: "\(error)")
                 }
             }
-            // Streams normally end after about a minute. If a stream ends at once, pause before the next request.
+            // A watch stream normally ends after about a minute. If a stream ends at once, pause before the next
+            // request, to avoid a busy loop.
             let pause = Duration.seconds(0.5 + retryPolicy.jitter() / 2)
             if time.now.since(began) < pause { try await time.sleep(until: began + pause) }
         }
@@ -160,6 +162,8 @@ extension KubernetesClient {
         return policy
     }
 
+    /// Opens one watch stream for a kind, emits its events, and keeps `version` up to date.
+    ///
     /// - Returns: the Status with which the server ended the watch, or nil if the stream ended normally.
     private func stream(
         _ kind: WatchedResourceKind,

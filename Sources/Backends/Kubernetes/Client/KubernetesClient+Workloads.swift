@@ -1,7 +1,8 @@
 import ClusterModel
 import Foundation
 
-/// Reads single workload controllers with a list request, because planning needs the `list` permission anyway.
+/// Reads a single workload, such as a Deployment, with a `list` request instead of `get`. Planning needs the `list`
+/// permission anyway, so no further RBAC permission is required.
 extension KubernetesClient {
     /// Reads one workload. Nil if it is gone, or its kind is not supported.
     func read<Value>(_ workload: WorkloadID, _ body: (inout JSONCursor) throws -> Value) async throws -> Value? {

@@ -7,17 +7,19 @@ import Synchronization
 package final class KubernetesClient: Sendable {
     let transport: APITransport
     let retryPolicy: RetryPolicy
-    /// `policy/v1` or, before Kubernetes 1.21, `policy/v1beta1`.
+    /// The API version of PDBs: `policy/v1` or, before Kubernetes 1.21, `policy/v1beta1`.
     let policyVersion: String
     /// The API version of an Eviction. Kubernetes 1.21 has PDBs in `policy/v1`, but evictions only in `policy/v1beta1`
     /// (kubernetes.io, API-initiated eviction).
     let evictionVersion: String
     /// The name of the kubeconfig's context.
     package let context: String
-    /// True if a Deployment with a single pod starts the replacement pod before the old pod stops, where that is safe.
+    /// True if Evenkeel moves the only pod of a Deployment by a rollout restart instead of an eviction, where that is
+    /// safe. The new pod then starts before the old pod stops.
     let startsFirst: Bool
     package let lease: LeaseManager
-    /// The Deployments whose only pod stops only after its replacement is Ready, as of the last list.
+    /// The single-pod Deployments that Evenkeel moves by a rollout restart, so that the new pod is Ready before the old
+    /// pod stops. Updated whenever the cluster is listed.
     let startFirstDeployments = Mutex<Set<WorkloadID>>([])
     /// A cache of the UIDs of workloads for which Events were recorded.
     let workloadUIDs = Mutex<[WorkloadID: String]>([:])
@@ -27,7 +29,7 @@ package final class KubernetesClient: Sendable {
     /// Connects to the API server and discovers its API versions.
     ///
     /// - Parameter jitter: returns numbers from 0 to 1, which vary the delays between retries.
-    /// - Throws: `ControlError`, with a one-line message.
+    /// - Throws: `ClusterAPIError`, with a one-line message.
     package static func connect(
         _ config: Kubeconfig,
         userAgent: String,
@@ -47,8 +49,8 @@ package final class KubernetesClient: Sendable {
     ///   - startsFirst: if true, a Deployment with a single pod starts the replacement pod before the old pod stops,
     ///     where that is safe. If false, only workloads that opt in do so.
     ///   - serverWait: makes all requests wait for a server that is down, until the watch has started.
-    ///   - onFailover: called with the reason when a route is abandoned for another one.
-    /// - Throws: `ControlError`, with a one-line message.
+    ///   - onFailover: called with the reason when the client switches from one route to another.
+    /// - Throws: `ClusterAPIError`, with a one-line message.
     package static func connect(
         by routes: [any APIServerRoute],
         userAgent: String,

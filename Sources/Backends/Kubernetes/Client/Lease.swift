@@ -4,7 +4,7 @@ import ClusterModel
 /// The fields of a `coordination.k8s.io/v1` Lease that Evenkeel uses.
 struct Lease: Hashable {
     var terms = LeaseRecord(holder: "", acquired: nil, renewed: nil, duration: .zero)
-    /// Empty for a lease that is still to be created.
+    /// The Lease's `resourceVersion`. Empty if the Lease does not exist yet.
     var resourceVersion = ""
     var transitions = 0
 

@@ -21,9 +21,9 @@ struct RequestFailure: Error {
 }
 
 extension RequestFailure {
-    /// Combines the failures of all routes to a cluster.
+    /// Combines several failures into one, when all routes to the cluster's API servers have failed.
     ///
-    /// - Parameter all: at least one failure.
+    /// - Parameter all: the failure of each route; at least one.
     init(_ all: [RequestFailure]) {
         self = all[all.count - 1]
         let lines = all.reduce(into: [String]()) { if !$0.contains("\($1.error)") { $0.append("\($1.error)") } }

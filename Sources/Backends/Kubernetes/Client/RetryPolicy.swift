@@ -10,13 +10,15 @@ struct RetryPolicy: Sendable {
     var limit: Duration = .seconds(30)
     /// True if an unreachable server is retried, because it may only be restarting.
     var waitsForServer = true
-    /// Lets a resumed run wait for an API server that is down. The time of that outage does not count toward the retry
-    /// time limit `limit`.
+    /// If a command resumes a run, this transport pauses the retries while the API server is down. The pause does not
+    /// count toward `limit`, the time limit for retries.
     var transport: APITransport?
 
     private static let maxConflicts = 8
 
-    /// - Throws: the `ControlError` of the last attempt.
+    /// Runs `body`, and retries it after a write conflict or a temporary failure.
+    ///
+    /// - Throws: the `ClusterAPIError` of the last attempt.
     func run<Value>(_ body: () async throws -> Value) async throws -> Value {
         var end = time.now + limit
         var pause = Duration.milliseconds(250)

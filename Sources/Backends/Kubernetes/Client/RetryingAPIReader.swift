@@ -5,6 +5,8 @@ struct RetryingAPIReader: Sendable {
     let transport: APITransport
     let retryPolicy: RetryPolicy
 
+    /// Sends a GET request with retries, and parses the JSON response with `reading`.
+    ///
     /// - Parameter purpose: the RBAC verb and resource, for messages.
     func get<Value>(
         _ path: String,

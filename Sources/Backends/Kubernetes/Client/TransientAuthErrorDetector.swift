@@ -8,8 +8,8 @@ import Synchronization
 /// moment.
 final class TransientAuthErrorDetector: Sendable {
     private struct State {
-        /// Whether the server last allowed or denied each kind of request, such as "list pods". The empty key is for
-        /// authentication.
+        /// For each kind of request, such as "list pods": true if the API server last allowed it, false if it denied
+        /// it. The entry with the empty key says whether the server authenticated the user.
         var verdicts: [String: Bool] = [:]
         /// For each kind of request, such as "list pods": the time of the first 401 or 403 that may still be temporary.
         var deniedSince: [String: Instant] = [:]
@@ -19,9 +19,9 @@ final class TransientAuthErrorDetector: Sendable {
 
     private let state = Mutex(State())
 
-    /// The maximum time that a restarted server needs to load all roles.
+    /// The maximum time that a restarted API server needs to load all RBAC roles.
     private static let startupTime: Duration = .seconds(120)
-    /// How long a denial counts as temporary.
+    /// How long a 401 or 403 may count as temporary. After this time, the denial counts as permanent.
     private static let denialGracePeriod: Duration = .seconds(60)
 
     func recordUnavailable(at now: Instant) { state.withLock { $0.lastUnavailable = now } }
@@ -37,12 +37,14 @@ final class TransientAuthErrorDetector: Sendable {
 
     func hasVerdict(on purpose: String?) -> Bool { state.withLock { $0.verdicts[purpose ?? ""] != nil } }
 
-    /// Records that a ready server has denied this request.
+    /// Records that the API server has denied this kind of request although the server was ready. So the denial is
+    /// permanent.
     func recordDenied(_ purpose: String?) { state.withLock { $0.verdicts[purpose ?? ""] = false } }
 
-    /// Returns true if a denied request may succeed on a retry.
+    /// Returns true if a request that got a 401 or 403 may succeed on a retry.
     ///
-    /// - Parameter purpose: nil if the server does not authenticate the user, and so denies everything.
+    /// - Parameter purpose: the kind of request, such as "list pods". Nil if the server does not authenticate the user,
+    ///   and so denies everything.
     func isDenialTemporary(_ purpose: String?, at now: Instant) -> Bool {
         state.withLock { record in
             let isRecent = record.lastUnavailable.map { now < $0 + Self.startupTime } ?? false
@@ -50,8 +52,8 @@ final class TransientAuthErrorDetector: Sendable {
             let began = record.deniedSince[key] ?? now
             if record.verdicts[key] ?? isRecent, now < began + Self.denialGracePeriod {
                 record.deniedSince[key] = began
-                // This request was allowed earlier, so assume that a server has restarted. Behind a load balancer, the
-                // denial can be the only sign of the restart.
+                // This kind of request was allowed earlier and is denied now, so assume that an API server has
+                // restarted. Behind a load balancer, such a denial can be the only sign of the restart.
                 if record.verdicts[key] == true { record.lastUnavailable = now }
                 return true
             }
@@ -73,7 +75,8 @@ extension APITransport.Response {
         }
     }
 
-    /// The permission that a denial is about. Nil if the server does not accept the user at all.
+    /// The permission that this denied request lacks, such as "list pods". Nil for a 401, where the server does not
+    /// authenticate the user at all.
     func permission(for request: APITransport.Request) -> String? { status == 401 ? nil : request.purpose }
 
     /// Records whether the request was allowed.

@@ -56,7 +56,8 @@ extension WatchEventMapper.KnownObjects {
         }
     }
 
-    /// The known claims, volumes, storage classes or controllers that are missing from the new list.
+    /// Returns the objects that were deleted: they were known before, but are missing from the new list. Covers
+    /// PersistentVolumeClaims, PersistentVolumes, StorageClasses and workload controllers.
     private func deletedObjects(
         of type: KubernetesObjectType,
         unlike listed: KubernetesObjectCollector
@@ -77,7 +78,8 @@ extension WatchEventMapper.KnownObjects {
 }
 
 extension KubernetesObjectCollector {
-    /// The listed objects, for the kinds in which each object becomes a `ClusterChange` of its own.
+    /// The listed objects that are reported one by one, each as its own `ClusterChange`. Examples are nodes, pods and
+    /// PDBs.
     fileprivate var objects: [ParsedKubernetesObject] {
         let workloads = owners.controllers.values.map { ParsedKubernetesObject.controller($0) }
         let claims = storage.claims.values.map { ParsedKubernetesObject.claim($0) }

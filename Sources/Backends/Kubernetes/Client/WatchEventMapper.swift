@@ -10,13 +10,13 @@ final class WatchEventMapper: Sendable {
 
     struct KnownObjects {
         var owners: ControllerIndex
-        /// The ReplicaSets of each Argo Rollout or similar controller. Evenkeel does not read such a controller, and
-        /// computes its workload from these ReplicaSets.
+        /// The ReplicaSets of each Argo Rollout or similar custom controller. Evenkeel does not read the custom object
+        /// itself. It computes the workload's state from these ReplicaSets.
         var partsOfRollouts: [WorkloadID: [WorkloadID: Workload]]
         var storage: StorageObjects
         var devices: DRAObjectIndex
         let images: NeverPulledImages
-        /// The counts of DRA devices that were last emitted as a change.
+        /// The counts of Dynamic Resource Allocation (DRA) devices that the watch last reported.
         var deviceCounts: DeviceInventory
         var nodesWithVolumeLimits: Set<String>
         var leaders: [String: String]
@@ -25,8 +25,8 @@ final class WatchEventMapper: Sendable {
         var nodes: Set<String>
         var budgets: Set<BudgetID>
         var namespaces: Set<String>
-        /// The effective version of each API server, by node: the emulated version, or else the release. A server is
-        /// missing if its pod spec does not show the version.
+        /// The version that each API server behaves as, by node: its emulated version, or else its release. A server
+        /// has no entry if its pod spec does not show the version.
         var servers: [String: Version]
     }
 
@@ -34,7 +34,9 @@ final class WatchEventMapper: Sendable {
     private let emitLock = Mutex(())
     private let fence: LeaseWriteGuard?
 
-    /// - Parameter fence: is notified of each change of the Lease holder.
+    /// Creates a mapper that starts from the listed objects in `collector`.
+    ///
+    /// - Parameter fence: is notified of each change of the holder of Evenkeel's Lease.
     init(_ collector: KubernetesObjectCollector, fence: LeaseWriteGuard? = nil) {
         self.fence = fence
         let owners = collector.ownersWithNodeFeatures
@@ -59,10 +61,10 @@ final class WatchEventMapper: Sendable {
         )
     }
 
-    /// Lets only one watch at a time compute and emit changes.
+    /// Runs `body` under a lock, so that only one watch at a time computes and emits changes.
     ///
-    /// When a controller changes, its watch also emits changes for the controller's pods. Without the lock, such an
-    /// outdated pod could be emitted after a newer event from the pod watch.
+    /// When a controller changes, the controller's watch also emits the controller's pods, from the last known state.
+    /// Without the lock, an outdated pod could be emitted after a newer event from the pod watch.
     func serialized<Value: Sendable>(_ body: () throws -> Value) rethrows -> Value {
         try emitLock.withLock { _ in try body() }
     }
@@ -73,7 +75,8 @@ final class WatchEventMapper: Sendable {
         known.withLock { $0.changes(relisting: type, listed) }
     }
 
-    /// Returns the changes that one watched object causes. Empty if the object is irrelevant.
+    /// Returns the cluster changes that follow from a watch event for one object. Empty if Evenkeel does not need the
+    /// object.
     func changes(of type: KubernetesObjectType, gone: Bool, _ cursor: inout JSONCursor) throws -> [ClusterChange] {
         let start = cursor
         let object = try ParsedKubernetesObject(type, &cursor, JSONParseCache())
@@ -85,7 +88,8 @@ final class WatchEventMapper: Sendable {
 }
 
 extension ParsedKubernetesObject {
-    /// If this object is an API server pod, returns it keyed by its node.
+    /// If this object is the pod of an API server, returns a dictionary with one entry: the pod's node, and the
+    /// server's details. Otherwise the dictionary is empty.
     ///
     /// - Parameter start: a cursor at the start of the object's JSON.
     fileprivate func servers(from start: JSONCursor) -> [String: APIServerPod] {
@@ -148,8 +152,9 @@ extension WatchEventMapper.KnownObjects {
         return pod
     }
 
-    /// Returns the changes of a controller and of its pods. The pods are affected too, because a pod's workload and its
-    /// predicted replacement pod are derived from the controller.
+    /// Returns the changes after a workload controller has changed. The controller's pods are reported as changed too.
+    /// The reason: Evenkeel derives each pod's workload, and the spec of its future replacement pod, from the
+    /// controller.
     private mutating func changes(by controller: WorkloadController, gone: Bool) -> [ClusterChange] {
         let (id, workload) = (controller.workload.id, controller.workload(startingFirst: owners.startsFirst))
         let (earlier, present) = (owners.controllers[id], gone ? nil : controller)
@@ -175,8 +180,8 @@ extension WatchEventMapper.KnownObjects {
         }.sorted { $0.pod.id.name < $1.pod.id.name }
     }
 
-    /// Recomputes the workload of an Argo Rollout or a similar controller from its ReplicaSets. A Deployment is not
-    /// computed like this, because Evenkeel reads its replica count directly.
+    /// Recomputes the workload of an Argo Rollout or a similar custom controller after one of its ReplicaSets has
+    /// changed. A Deployment needs no such computation, because Evenkeel reads its replica count directly.
     private mutating func changes(of whole: WorkloadID, by part: Workload, gone: Bool) -> [ClusterChange] {
         guard whole.rollsOut else { return [] }
         var parts = partsOfRollouts[whole, default: [:]]
@@ -185,22 +190,24 @@ extension WatchEventMapper.KnownObjects {
         return [parts.isEmpty ? .workloadGone(whole) : .workload(Workload(id: whole, parts: parts.values))]
     }
 
-    /// Counts the DRA devices again, and emits a change only if the counts differ. ResourceClaims change with every
-    /// pod, but the counts rarely do.
+    /// Counts the Dynamic Resource Allocation (DRA) devices again, and emits a change only if the counts differ.
+    /// ResourceClaims change with every pod, but the counts rarely do.
     mutating func recountDevices() -> [ClusterChange] {
         let counted = DRADeviceCounter.devices(devices)
         defer { self.deviceCounts = counted }
         return counted == self.deviceCounts ? [] : [.devices(counted)]
     }
 
-    /// Reports API servers whose version has changed. An upgrade replaces them one by one.
+    /// Returns a change for each API server whose version has changed. During an upgrade, the versions change one
+    /// server at a time.
     mutating func changes(by pods: [String: APIServerPod]) -> [ClusterChange] {
         let reported = pods.compactMapValues { $0.effectiveVersion(nil) }.filter { servers[$0.key] != $0.value }
         servers.merge(reported) { $1 }
         return reported.sorted { $0.key < $1.key }.map { .effectiveServerVersion(node: $0.key, $0.value) }
     }
 
-    /// Reports a leader election Lease only if the set of leader nodes changes. The Lease is renewed every few seconds.
+    /// Handles a watch event for a leader election Lease. Returns a change only if the set of nodes with a leader has
+    /// changed. Most events are just renewals, which happen every few seconds.
     private mutating func changes(by lease: LeaderLease, gone: Bool) -> [ClusterChange] {
         guard lease.isElection else { return [] }
         var after = leaders

@@ -1,8 +1,8 @@
 import BackendAPI
 package import ClusterModel
 
-/// Marks a powered-off node with the taint `node.kubernetes.io/out-of-service`. Evenkeel removes this taint only if it
-/// has set it.
+/// Marks a powered-off node with the taint `node.kubernetes.io/out-of-service`. Evenkeel never removes this taint if
+/// another tool has set it.
 extension KubernetesClient: PoweredOffNodeAPI {
     private static let outOfService = EvenkeelTaint(
         key: Taint.outOfServiceKey,
@@ -33,7 +33,8 @@ extension KubernetesClient: PoweredOffNodeAPI {
         }
     }
 
-    /// The pods and attached volumes that are still on a node. Counts no volumes if VolumeAttachments may not be read.
+    /// The pods and the number of attached volumes that are still on a node. The number is zero if the user is not
+    /// allowed to list VolumeAttachments.
     package func remainingResources(on node: String) async throws -> (pods: [Pod], volumes: Int) {
         (try await podsLeft(on: node), try await attachedVolumes(of: node) ?? 0)
     }

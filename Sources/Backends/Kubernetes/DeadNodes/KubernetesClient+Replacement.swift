@@ -41,7 +41,10 @@ extension KubernetesClient: NodeReplacementAPI {
         _ = try await deleteNode(name) { $0.uid == uid }
     }
 
-    /// - Returns: false if a different node has this name now.
+    /// Deletes the Node object if `matches` accepts the node. Saves the node's custom labels, taints and annotations
+    /// first.
+    ///
+    /// - Returns: false if `matches` rejects the node, for example because a different node has this name now.
     private func deleteNode(_ name: String, where matches: (Node) -> Bool) async throws -> Bool {
         try await writeRetryPolicy.run {
             guard let seen = try await self.annotatedNode(name) else { return true }
@@ -81,8 +84,8 @@ extension KubernetesClient: NodeReplacementAPI {
         return try await customMetadata(of: node, for: replacementNode).without(labels: collector.storage.nodeKeys)
     }
 
-    /// Reads the metadata from the node, or from the saved copy if the node is deleted or has rejoined under the same
-    /// name.
+    /// Returns the custom labels, taints and annotations of the old node. Uses the copy that Evenkeel has saved if the
+    /// node is deleted, or has rejoined under the same name.
     private func customMetadata(of node: String, for replacementNode: String) async throws -> CustomNodeMetadata {
         try await writeRetryPolicy.run {
             if node != replacementNode, let seen = try await self.annotatedNode(node) { return seen.traits }
@@ -106,7 +109,7 @@ extension KubernetesClient: NodeReplacementAPI {
     }
 }
 
-/// A node with all of its annotations, which a cluster snapshot omits.
+/// A node with all of its annotations. The nodes in a cluster snapshot lack most annotations.
 private struct NodeWithAllAnnotations {
     var node: Node
     var annotations: Labels

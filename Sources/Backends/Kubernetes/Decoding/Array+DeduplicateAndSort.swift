@@ -1,7 +1,8 @@
 import ClusterModel
 
 extension Array where Element: Equatable {
-    /// Keeps only the last object of each name. Returns the names of duplicates that differed.
+    /// Removes duplicates: of several objects with the same name, only the last one stays. Returns the names for which
+    /// the duplicates were not equal.
     mutating func keepLatest<Name: Hashable>(by name: KeyPath<Element, Name>) -> [Name] {
         var positions: [Name: Int] = [:]
         var different: [Name] = []
@@ -30,10 +31,10 @@ extension [Pod] {
         var name: (UInt64, UInt64, UInt64, UInt64)
     }
 
-    /// Sorts the pods in place by namespace and name, so that a large cluster is never copied. Keeps only the last pod
-    /// of each name.
+    /// Sorts the pods by namespace and name. Sorts in place, so that the pods of a large cluster are never copied. Of
+    /// several pods with the same name, only the last one stays.
     ///
-    /// - Returns: the IDs of duplicates that differed.
+    /// - Returns: the IDs for which the duplicates were not equal.
     mutating func orderByName() -> [PodID] {
         let ranks = ranksOfNamespaces
         var order = indices.map { index in

@@ -1,7 +1,7 @@
 import ClusterModel
 
-/// The reasons why an eviction is unsafe that come from the pod's controller. Free capacity on other nodes does not
-/// help in these cases.
+/// The eviction risks that a pod's controller causes, for example because it cannot create a replacement pod. Free
+/// capacity on other nodes does not help in these cases.
 extension EvictionRisk {
     /// The controller cannot create pods, because of a quota, an admission policy, or a template that is no longer
     /// valid.

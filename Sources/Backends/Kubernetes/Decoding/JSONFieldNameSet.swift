@@ -1,5 +1,5 @@
-/// A set of JSON field names, indexed by length for speed. For each pod, the parser looks up about twenty fields in
-/// such a set before it skips them.
+/// A set of JSON field names, indexed by the length of the name for speed. Before the parser skips a field, it checks
+/// in such a set that the field is known. That happens about twenty times for each pod.
 struct JSONFieldNameSet: Sendable {
     private let byLength: [[StaticString]]
 
@@ -18,9 +18,9 @@ struct JSONFieldNameSet: Sendable {
     }
 }
 
-/// The pod fields of Kubernetes 1.37 that affect neither scheduling nor eviction.
+/// The pod fields of Kubernetes 1.37 that affect neither scheduling nor eviction, so that the parser can skip them.
 ///
-/// A field that is neither parsed nor listed here may be a scheduling rule of a newer Kubernetes. If a pod has such a
+/// A field that Evenkeel does not know at all may be a scheduling rule of a newer Kubernetes. If a pod has such a
 /// field, Evenkeel cannot be sure that the pod fits on another node.
 extension JSONFieldNameSet {
     static let podSpec = JSONFieldNameSet([
@@ -74,9 +74,9 @@ extension JSONCursor {
         }
     }
 
-    /// Skips a field that is not parsed.
+    /// Skips the value of a JSON field that Evenkeel does not parse.
     ///
-    /// - Returns: the field's name if it is unknown and not empty; otherwise nil.
+    /// - Returns: the field's name if the name is not in `known` and the value is not empty; otherwise nil.
     mutating func skip(_ name: JSONStringSlice, knowing known: JSONFieldNameSet) throws -> String? {
         let isKnown = known.contains(name)
         let isUsed = try isKnown || !isBlank()

@@ -36,7 +36,7 @@ final class JSONParseCache {
 
     /// The previous pod with its JSON bytes, for reuse if the next pod is nearly identical.
     private var previousPod: PodParseCache?
-    /// The record of the pod that is being parsed, which becomes `previousPod` for the next pod.
+    /// The cache entry for the pod that is being parsed. It becomes `previousPod` when the next pod is parsed.
     private var currentPod: PodParseCache?
 
     init(pages: MemoryPageReleaser? = nil) { self.pages = pages }
@@ -62,9 +62,10 @@ final class JSONParseCache {
             if let folder = folders.hostFolder { pod.hostFolder = folder }
         }
         let make = OriginalPodSpec(pod, reading, self)
-        // Some parsed pods cannot be reused for the next pod. The claim names of ephemeral volumes depend on the pod's
-        // name. For static pods, the container commands must be read. Volume mounts are not compared, so a pod with
-        // `hostPath` or `emptyDir` volumes is reused only if a controller created it from a template.
+        // To save time, the next pod may be parsed as a copy of this pod. Three kinds of pod cannot be copied. A pod
+        // with ephemeral volumes has claim names that depend on the pod's name. For a static pod, the container
+        // commands must be read. A pod with `hostPath` or `emptyDir` volumes is copied only if a controller created it
+        // from a template, because volume mounts are not compared.
         let areFoldersAlike = !hasFolders || pod.owner?.recreatesPods == true
         let isReusable = reading.ephemeralVolumes.isEmpty && !pod.isMirror && areFoldersAlike
         previousPod = isReusable ? currentPod?.finished(pod, make, at: cursor) : nil
@@ -84,11 +85,12 @@ final class JSONParseCache {
         return value
     }
 
-    /// Skips a value that Evenkeel does not need. Records the value's byte range, so that the next pod may differ in
-    /// this range.
+    /// Skips a JSON value that Evenkeel does not need. Records the value's byte range in the pod cache. The next pod
+    /// can then be parsed as a copy of this pod, even if this value differs.
     func skip(_ cursor: inout JSONCursor) throws { try variableField(.ignored, &cursor) { try $0.skip() } }
 
-    /// Skips a field that is not parsed. Returns the field's name if it is unknown and not empty.
+    /// Skips a JSON field that Evenkeel does not parse. Returns the field's name if the name is not in `known` and the
+    /// value is not empty.
     func skip(_ cursor: inout JSONCursor, _ name: JSONStringSlice, knowing known: JSONFieldNameSet) throws -> String? {
         if !known.contains(name) { return try cursor.skip(name, knowing: known) }
         try skip(&cursor)

@@ -67,13 +67,14 @@ extension KubernetesObjectCollector {
         (serverPods.values.map { $0.emulated(server?.release) } + [server?.emulated]).compactMap(\.self).min()
     }
 
-    /// The extended resources that pods request. Not needed, and so empty, if there are no DeviceClasses.
+    /// The extended resources that pods request. They are needed only to count the devices of DeviceClasses, so the set
+    /// is empty if the cluster has none.
     private var requestedResources: Set<String> {
         devices.classes.isEmpty ? [] : pods.reduce(into: []) { $0.formUnion($1.requests.extended.keys) }
     }
 
-    /// The index of all controllers. Whether pods can be resized in place (`resizesPods`) is derived from the kubelet
-    /// versions.
+    /// The index of all workload controllers, with `resizesPods` filled in. The kubelet versions decide whether pods
+    /// can be resized in place.
     var ownersWithNodeFeatures: ControllerIndex {
         var owners = owners
         let versions = nodes.compactMap(\.kubeletVersion)
@@ -83,8 +84,8 @@ extension KubernetesObjectCollector {
 
     private mutating func resolvePodOwners(_ owners: ControllerIndex) {
         let changesNextPods = owners.changesReplacements
-        // Consecutive pods often have the same template. This is the first pod of the current sequence, unchanged since
-        // it was parsed; the next pods are compared with it.
+        // Consecutive pods in the list often have the same template. `first` is the first pod of the current group of
+        // such pods, as it was parsed. The following pods are compared with it.
         var first: Pod?
         for index in pods.indices {
             if let first, pods[index].sharesTemplate(with: first) {
@@ -101,8 +102,8 @@ extension KubernetesObjectCollector {
         podOrigins = []
     }
 
-    /// The admission webhooks whose Service is known to exist or known to be missing. Webhooks are omitted if the
-    /// collected objects do not show that.
+    /// The admission webhooks for which the collected objects show whether the webhook's Service exists. The other
+    /// webhooks are omitted.
     private var webhooksWithKnownServiceState: [AdmissionWebhook] {
         webhooks.compactMap { webhook in
             guard let service = webhook.service, knowsWhetherExists(of: service) else { return nil }
@@ -119,8 +120,8 @@ extension KubernetesObjectCollector {
         }
     }
 
-    /// True if the collected objects show whether this Service exists. Even if no Services were collected, a missing
-    /// namespace shows that the Service does not exist.
+    /// True if the collected objects show whether this Service exists. That is possible even if no Services were
+    /// collected: if the Service's namespace is missing, the Service cannot exist.
     private func knowsWhetherExists(of service: PodID) -> Bool {
         !services.isEmpty || !namespaces.isEmpty && namespaces[service.namespace] == nil
     }
@@ -140,11 +141,11 @@ extension KubernetesObjectCollector {
         }
     }
 
-    /// True if the input seems to include all kinds of objects. If a kind is then absent, the cluster has no objects of
-    /// that kind.
+    /// True if the input seems to cover all kinds of objects. In such an input, a missing kind means that the cluster
+    /// has no objects of that kind.
     ///
-    /// The output of `kubectl get` does not say which kinds were requested. An input with namespaces and controllers is
-    /// assumed to be complete.
+    /// The output of `kubectl get` does not say which kinds were requested. So an input with namespaces and controllers
+    /// is assumed to be complete.
     private var hasAllKinds: Bool {
         kinds.contains("Namespace") && !kinds.isDisjoint(with: KubernetesObjectType.controllers)
     }
@@ -156,7 +157,8 @@ extension KubernetesObjectCollector {
         if !kinds.contains("Namespace") { missing.insert(.namespaces) }
         let lacksVolumes = !kinds.contains("PersistentVolume") && storage.claims.values.contains(where: \.isBound)
         if lacksVolumes || !kinds.contains("PersistentVolumeClaim") { missing.insert(.volumes) }
-        // Report missing CSINode objects only if a CSI driver attaches volumes. Many clusters have no CSINode objects.
+        // If the input has no CSINode objects, the volume limits of the nodes are unknown. Report this gap only if a
+        // CSI driver attaches volumes, because many clusters have no CSINode objects.
         if !kinds.contains("CSINode"), usesAttachedVolumes { missing.insert(.volumeLimits) }
         return missing
     }

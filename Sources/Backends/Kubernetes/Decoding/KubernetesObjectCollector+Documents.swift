@@ -18,7 +18,8 @@ extension KubernetesObjectCollector {
         /// knew the kind of the items.
         var items: JSONCursor?
         var server: JSONCursor?
-        /// The `type` of a watch event. `changed` is the position of its object.
+        /// If the document is a watch event: the event's `type`. The property `changed` then holds the position of the
+        /// event's object in the JSON.
         var eventType = ""
         var changed: JSONCursor?
         var message = ""
@@ -94,8 +95,8 @@ extension KubernetesObjectCollector {
         }
     }
 
-    /// Reads which images with `imagePullPolicy: Never` each node lacks. An Evenkeel snapshot stores only these names,
-    /// instead of each node's full image list.
+    /// Reads, for each node, the images that pods use with `imagePullPolicy: Never` and that the node does not have. An
+    /// Evenkeel snapshot stores only these names, instead of each node's full image list.
     private mutating func readMissingImages(_ cursor: inout JSONCursor) throws {
         guard try cursor.peek() == .object else { return try cursor.skip() }
         try cursor.object { missingImages[$1.text] = Set(try $0.strings()) }
@@ -111,8 +112,8 @@ extension KubernetesObjectCollector {
         return try cursor.map().compactMapValues { Version($0) }
     }
 
-    /// Reads one of two lists in an Evenkeel snapshot: the deprecated APIs that are in use, or the kinds that could not
-    /// be listed.
+    /// Reads an additional list of an Evenkeel snapshot. If `areAPIs` is true, the list has the deprecated APIs that
+    /// are in use. Otherwise it has the kinds that could not be listed when the snapshot was taken.
     private mutating func readFindings(_ cursor: inout JSONCursor, areAPIs: Bool) throws {
         guard try cursor.peek() == .array else { return try cursor.skip() }
         for fields in try cursor.list({ try $0.map() }) {
@@ -124,7 +125,8 @@ extension KubernetesObjectCollector {
         }
     }
 
-    /// Reads a document without `kind`: a version, a watch event, or objects as client libraries write them.
+    /// Reads a JSON document that has no `kind`. The document may be the output of `kubectl version`, a watch event, or
+    /// objects that a client library wrote without their kind.
     private mutating func readWithoutKind(
         _ header: DocumentHeader,
         from start: JSONCursor,

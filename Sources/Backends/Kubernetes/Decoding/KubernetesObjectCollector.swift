@@ -9,12 +9,12 @@ struct KubernetesObjectCollector: Sendable {
     var lastReport: Instant?
     /// The names of each node's images. A node has no entry if its images are unknown.
     var images: [String: Set<String>] = [:]
-    /// The images with `imagePullPolicy: Never` that each node lacks. An Evenkeel snapshot stores only these names,
-    /// instead of the full lists in `images`.
+    /// For each node: the images that pods use with `imagePullPolicy: Never` and that the node does not have. An
+    /// Evenkeel snapshot stores only these names, instead of the full lists in `images`.
     var missingImages: [String: Set<String>] = [:]
     var pods: [Pod] = []
-    /// The data with which each pod was created, in the same order as the collected pods. Invalid after the pods are
-    /// sorted.
+    /// For each collected pod, at the same index: the data with which the pod was created, such as its containers. The
+    /// indices no longer match after the pods are sorted.
     var podOrigins: [OriginalPodSpec] = []
     var owners = ControllerIndex()
     var budgets: [DisruptionBudget] = []
@@ -23,9 +23,10 @@ struct KubernetesObjectCollector: Sendable {
     var volumeLimits: [String: [String: Int]] = [:]
     var devices = DRAObjectIndex()
     var namespaces: [String: Labels] = [:]
-    /// The UIDs of the namespace `kube-system`. Each cluster has exactly one.
+    /// The UIDs of all `kube-system` namespaces in the input. Each cluster has exactly one, so several UIDs mean that
+    /// the input mixes clusters.
     var clusterIDs: Set<String> = []
-    /// The node of the elected leader, by component.
+    /// For each component with leader election, such as the scheduler: the node on which its leader runs.
     var leaders: [String: String] = [:]
     /// The addresses and host names of the API servers.
     var apiHosts: Set<String> = []
@@ -33,7 +34,8 @@ struct KubernetesObjectCollector: Sendable {
     var server: APIServerVersion?
     /// The API server pods, by node.
     var serverPods: [String: APIServerPod] = [:]
-    /// The API server versions by node, which an Evenkeel snapshot stores instead of pod images.
+    /// The version of the API server on each node, as an Evenkeel snapshot stores it. The snapshot omits the pod images
+    /// from which the versions were read.
     var snapshotServerVersions: [String: Version] = [:]
     /// The etcd version, by node.
     var etcdVersions: [String: Version] = [:]
@@ -48,7 +50,7 @@ struct KubernetesObjectCollector: Sendable {
     var autoscalers: [WorkloadID: String] = [:]
     /// The ResourceQuotas that can reject pods.
     var quotas: [PodResourceQuota] = []
-    /// The supported kinds that were seen, even in an empty list.
+    /// The object kinds that the input contains and that Evenkeel supports. An empty list of a kind counts too.
     var kinds: Set<String> = []
     var notes: Set<SnapshotWarning> = []
     /// Signs that the snapshot file is incomplete.

@@ -11,8 +11,8 @@ extension KubernetesObjectType {
         ("spec.holderIdentity", "Lease"), ("spec.clusterIP", "Service"), ("spec.finalizers", "Namespace"),
     ]
 
-    /// Infers the kind of an object without `kind`, as client libraries and support tools write them. Nil if no field
-    /// identifies it.
+    /// Infers the kind of an object from its fields. Client libraries and support tools often write objects without
+    /// `kind`. Nil if no field identifies the kind.
     init?(byFieldsOfObjectAt cursor: JSONCursor) throws {
         var ahead = cursor
         guard try ahead.peek() == .object else { return nil }

@@ -1,7 +1,7 @@
 /// The `kind` and `apiVersion` of a Kubernetes object.
 struct KubernetesObjectType: Hashable, Sendable {
     var kind = ""
-    /// Empty if unknown.
+    /// The object's `apiVersion`. Empty if unknown.
     var apiVersion = ""
 
     /// The API group of each supported kind. The group must be checked, because other groups have kinds with the same
@@ -31,7 +31,8 @@ struct KubernetesObjectType: Hashable, Sendable {
 
     var isList: Bool { kind.hasSuffix("List") }
 
-    /// The type of the items of this list kind. Nil for `List`, whose items have their own kinds, and for non-lists.
+    /// The type of the items in a list of this kind, for example `Pod` for `PodList`. Nil for a kind that is not a
+    /// list, and for `List`, whose items have their own kinds.
     var itemType: KubernetesObjectType? {
         guard isList, kind != "List" else { return nil }
         return KubernetesObjectType(kind: String(kind.dropLast(4)), apiVersion: apiVersion)

@@ -8,7 +8,7 @@ struct ObjectMetadata {
     var resourceVersion = ""
     var generation = 0
     var labels: Labels = [:]
-    /// Only the annotations that the caller requested.
+    /// The object's annotations, limited to those that the caller of the parser has asked for.
     var annotations: Labels = [:]
     var isTerminating = false
     /// The `deletionTimestamp`: the end of a terminating object's grace period.

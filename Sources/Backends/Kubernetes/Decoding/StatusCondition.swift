@@ -5,7 +5,7 @@ struct StatusCondition {
     private(set) var reason: JSONStringSlice?
     private(set) var message: JSONStringSlice?
     private(set) var lastTransitionTime: JSONStringSlice?
-    /// The time of the last report. Only node conditions have it.
+    /// The time when the kubelet last reported the condition. Only node conditions have this field.
     private(set) var lastHeartbeatTime: JSONStringSlice?
 
     /// The condition's `type`.

@@ -53,7 +53,8 @@ struct FailClosedWebhook: Hashable, Sendable {
     private static func scope(_ cursor: inout JSONCursor) throws -> AdmissionWebhook.Scope {
         var scope = AdmissionWebhook.Scope()
         try cursor.array { cursor in
-            // Only the core API group counts. A resource with the same name in another group is a different kind.
+            // Evenkeel needs only the webhook rules for the core API group (`""`). A resource with the same name in
+            // another group is a different kind.
             var groups = [""]
             var operations: [String] = []
             var resources: [String] = []

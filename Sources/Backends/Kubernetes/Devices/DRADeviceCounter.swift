@@ -1,9 +1,10 @@
 import ClusterModel
 
-/// Counts the DRA devices that nodes offer and pods claim. Devices are grouped by the `DeviceFilter` that accepts them.
+/// Counts the Dynamic Resource Allocation devices that nodes offer and pods claim. Devices are grouped by the
+/// `DeviceFilter` (the selectors of a request) that accepts them.
 ///
-/// If two filters accept some of the same devices, a claim is counted for both filters. The scheduler allocates the
-/// first matching device, which may be a device that both filters accept.
+/// Two filters may accept some of the same devices. A claim is then counted for both filters, because the scheduler may
+/// allocate one of these shared devices to it.
 struct DRADeviceCounter {
     private let objects: DRAObjectIndex
     private let requested: Set<String>
@@ -12,14 +13,16 @@ struct DRADeviceCounter {
     private var users: [ClaimID: Int] = [:]
     private var filterIndices: [DeviceFilter: Int] = [:]
     private var names: [String] = []
-    /// Additional extended resource names under which pods can request the same devices. Indexed by the position of the
-    /// `DeviceFilter` that accepts the devices.
+    /// Further extended resource names by which pods can request the same group of devices. The key is the index of the
+    /// `DeviceFilter` that defines the group.
     private var aliases: [Int: [String]] = [:]
-    /// The number of devices that each pod requests. The inner key is the position of the `DeviceFilter` that accepts
-    /// the devices.
+    /// For each pod: how many devices it requests from each group of devices. The inner key is the index of the
+    /// `DeviceFilter` that defines the group.
     private var wanted: [PodID: [Int: Int64]] = [:]
     private var uncounted: [PodID: String] = [:]
 
+    /// Counts the Dynamic Resource Allocation devices that the nodes offer and the pods claim.
+    ///
     /// - Parameter requested: the extended resources that pods request.
     static func devices(_ objects: DRAObjectIndex, requested: Set<String> = []) -> DeviceInventory {
         if objects.isEmpty { return DeviceInventory() }
@@ -106,7 +109,8 @@ struct DRADeviceCounter {
         return names.count - 1
     }
 
-    /// Returns any device that is allocated to a claim of this class.
+    /// Returns a device that is already allocated to a claim of this DeviceClass. It serves as an example of the
+    /// devices that the class accepts.
     private func example(of deviceClass: String) -> (id: DeviceID, device: DeviceSlice.Device)? {
         for claim in objects.claims.values.sorted(by: { $0.id < $1.id }) {
             guard let request = claim.requests.first(where: { $0.deviceClass == deviceClass }) else { continue }
@@ -145,8 +149,8 @@ extension DRADeviceCounter {
         )
     }
 
-    /// The devices that are in use, but are not included in any pod's device count. These devices are allocated to
-    /// other ResourceClaims.
+    /// The devices that are allocated to ResourceClaims which Evenkeel has not counted for any pod. These devices are
+    /// in use, so they are not free for other pods.
     private func takenByOthers() -> Set<DeviceID> {
         let counted = Set(
             wanted.keys.flatMap { pod in

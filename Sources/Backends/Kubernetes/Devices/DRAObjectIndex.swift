@@ -18,20 +18,20 @@ enum DRAObject {
     }
 }
 
-/// All Dynamic Resource Allocation objects of a cluster, and the claims that each pod uses.
+/// All Dynamic Resource Allocation objects of a cluster, and the ResourceClaims that each pod uses.
 struct DRAObjectIndex: Sendable {
     private(set) var claims: [ClaimID: DeviceClaim] = [:]
     private(set) var templates: [ClaimID: DeviceClaim] = [:]
     private(set) var classes: [String: DeviceClass] = [:]
     private(set) var slices: [String: DeviceSlice] = [:]
     private(set) var taintRules: [String: DeviceTaintRule] = [:]
-    /// The claims of each unfinished pod that uses devices.
+    /// For each unfinished pod that uses devices: its references to ResourceClaims.
     private(set) var users: [PodID: [ResourceClaimReference]] = [:]
 
     var isEmpty: Bool { classes.isEmpty && slices.isEmpty && users.isEmpty }
 
-    /// True if any ResourceClaim exists or any pod uses one. If not, a plan is correct even if the other DRA objects
-    /// cannot be read.
+    /// True if any ResourceClaim exists or any pod uses one. If false, no devices are in use. Evenkeel can then plan
+    /// correctly even if it cannot read the other Dynamic Resource Allocation objects.
     var hasClaims: Bool { !users.isEmpty || !claims.isEmpty }
 
     mutating func put(_ object: DRAObject, gone: Bool) {
@@ -44,6 +44,8 @@ struct DRAObjectIndex: Sendable {
         }
     }
 
+    /// Records which ResourceClaims a pod uses. Forgets the pod if it is gone or finished.
+    ///
     /// - Returns: true if the pod's claims have changed.
     mutating func putUser(_ pod: Pod, _ uses: [ResourceClaimReference], gone: Bool = false) -> Bool {
         if uses.isEmpty, users.isEmpty { return false }

@@ -5,7 +5,7 @@ struct DeviceCapacitySelector: Hashable, Sendable {
     private let domain: String
     private let name: String
     private let comparison: String
-    /// The quantity to compare with, in thousandths.
+    /// The quantity with which the device's capacity is compared, multiplied by 1,000.
     private let amount: Int64
 
     private static let comparisons = [">=", "<=", "==", ">", "<"]

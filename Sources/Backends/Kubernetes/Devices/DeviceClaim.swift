@@ -78,7 +78,8 @@ struct DeviceRequest: Hashable, Sendable {
     private(set) var count: Int64 = 1
     private(set) var obstacle: String?
 
-    /// Parses all API versions. In `v1beta1` the fields are next to the name, not under `exactly`.
+    /// Parses a device request in any API version of Dynamic Resource Allocation. In `v1beta1` the request's fields are
+    /// next to its `name`; later versions nest them under `exactly`.
     init(json cursor: inout JSONCursor) throws {
         try cursor.object { cursor, key in
             if key.is("name") { name = try cursor.text() } else { try read(key, &cursor) }

@@ -6,7 +6,8 @@ struct DeviceClass: Hashable, Sendable {
     /// The extended resource by which pods can also request a device of this class.
     private(set) var extendedResource: String?
 
-    /// This prefix plus the class name is the implicit extended resource of each class.
+    /// Every DeviceClass has an implicit extended resource by which pods can request its devices. The resource's name
+    /// is this prefix plus the name of the class.
     static let resourcePrefix = "deviceclass.resource.kubernetes.io/"
 
     init(json cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
@@ -37,7 +38,8 @@ struct DeviceClass: Hashable, Sendable {
     }
 }
 
-/// Decides which DRA devices a request accepts, without a CEL evaluator.
+/// Decides which devices a Dynamic Resource Allocation request accepts. Evenkeel has no full evaluator for the CEL
+/// expressions in the request.
 ///
 /// Expressions that compare the driver or a capacity are evaluated directly. For any other expression, a device that is
 /// already allocated to the request serves as an example. Another device is accepted if it equals the example in every
@@ -50,8 +52,11 @@ struct DeviceFilter: Hashable, Sendable {
     /// The attribute values that a device must have. Nil accepts every device of the driver.
     private var attributes: [String: String]?
 
-    /// - Parameter example: a device that is allocated to the request, if any.
-    /// - Returns: nil if the accepted devices cannot be determined.
+    /// Builds the filter for a device request from the request's CEL selectors. Nil if Evenkeel cannot determine which
+    /// devices the selectors accept.
+    ///
+    /// - Parameter example: a device that is already allocated to the request, if any. Used for selectors that Evenkeel
+    ///   cannot evaluate.
     init?(_ selectors: [String]?, example: (id: DeviceID, device: DeviceSlice.Device)?) {
         for part in (selectors ?? []).flatMap(Self.parts) {
             if let driver = Self.driver(in: part) {
@@ -95,7 +100,7 @@ struct DeviceFilter: Hashable, Sendable {
         return isPlain && areWhole ? parts : [expression[...]]
     }
 
-    /// Reads `device.driver == "NAME"`.
+    /// Returns NAME if the CEL expression has the form `device.driver == "NAME"`.
     private static func driver(in expression: Substring) -> String? {
         let tokens = expression.split { $0 == " " || $0 == "\n" }
         guard tokens.count == 3, tokens[0] == "device.driver", tokens[1] == "==" else { return nil }

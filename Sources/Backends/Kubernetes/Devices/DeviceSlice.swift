@@ -22,7 +22,7 @@ struct DeviceSlice: Hashable, Sendable {
         var node: String?
         /// The attributes and capacities that selectors can test, by name, as JSON text.
         var attributes: [String: String] = [:]
-        /// The device's capacities by name, in thousandths.
+        /// The device's capacities by name. Each quantity is multiplied by 1,000.
         var capacities: [String: Int64] = [:]
         /// True if the device is not a partition, and only one claim at a time can use it.
         var isExclusive = true
@@ -67,7 +67,7 @@ extension DeviceSlice.Device {
 
     private mutating func read(_ key: JSONStringSlice, _ cursor: inout JSONCursor) throws {
         switch key {
-        // In `v1beta1` the fields are nested under `basic`.
+        // In API version `v1beta1`, the device's fields are nested under `basic`.
         case "basic": try cursor.object { try read($1, &$0) }
         case "nodeName": node = try cursor.scalar()
         case "attributes": try cursor.object { attributes[$1.text] = try $0.json() }

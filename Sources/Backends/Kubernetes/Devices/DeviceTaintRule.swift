@@ -26,8 +26,8 @@ struct DeviceTaintRule: Hashable, Sendable {
         }
     }
 
-    /// True if the rule taints this device. The class and expression selectors of the alpha API are ignored. So too
-    /// many devices may count as tainted, which only makes a plan more cautious.
+    /// True if the rule taints this device. Evenkeel ignores the selectors by device class and by CEL expression, which
+    /// the alpha API has. So too many devices may count as tainted, which only makes a plan more cautious.
     func taints(_ device: DeviceID) -> Bool {
         guard let selector, effect != "None" else { return false }
         let fields = [("driver", device.driver), ("pool", device.pool), ("device", device.name)]

@@ -24,15 +24,15 @@ extension KubernetesClient: ClusterHealthSource {
         try await transport.currentClient().config.certificate.flatMap { try KubeconfigTLS.expiry(of: $0) }
     }
 
-    /// The deprecated APIs that clients have used since the server started.
+    /// The deprecated APIs that clients have used since the API server started.
     ///
-    /// - Throws: `ControlError`; `refused` if the user may not read the server's metrics.
+    /// - Throws: `ClusterAPIError`; `refused` if the user may not read the server's metrics.
     package func deprecatedAPIs() async throws -> [DeprecatedAPI] { try await metrics().0 }
 
     /// Reads the ConfigMaps in which kubeadm stores its own configuration and that of the kubelets and kube-proxy. A
     /// cluster without kubeadm has none.
     ///
-    /// If a ConfigMap cannot be read, the result has that error and the other ConfigMaps.
+    /// If one ConfigMap cannot be read, the result records the error, and still contains the other ConfigMaps.
     package func configuration() async throws -> PreUpgradeClusterFacts {
         let names = ["kubeadm-config", "kubelet-config", "kube-proxy"]
         return try await withThrowingTaskGroup(of: (String, PreUpgradeClusterFacts).self) { group in
@@ -61,9 +61,9 @@ extension KubernetesClient: ClusterHealthSource {
         return evidence
     }
 
-    /// Checks `/readyz` once. A 401 or 403 counts as ready.
+    /// Checks the API server's `/readyz` once. A 401 or 403 counts as ready.
     ///
-    /// - Throws: `ControlError` if the server does not answer.
+    /// - Throws: `ClusterAPIError` if the server does not answer.
     package func isReady() async throws -> Bool {
         let request = APITransport.Request(path: "/readyz", purpose: "get /readyz", isUrgent: true)
         do {
@@ -76,8 +76,9 @@ extension KubernetesClient: ClusterHealthSource {
     /// Checks that the API server can reach etcd. Without etcd, the server's watches stay open but send nothing, and
     /// `/readyz` returns 500.
     ///
-    /// `/readyz` can also fail for reasons that do not affect watches. So after a failed `/readyz`, a list request
-    /// without a `resourceVersion` decides. Such a request needs etcd (kubernetes.io, API concepts).
+    /// `/readyz` can also fail for reasons that do not affect watches. So if `/readyz` fails, Evenkeel sends a list
+    /// request without a `resourceVersion`. That request succeeds only if etcd is reachable (kubernetes.io, API
+    /// concepts).
     package func confirmLiveState() async throws {
         let readiness = APITransport.Request(path: "/readyz", purpose: "get /readyz", isUrgent: true)
         let read = APITransport.Request(
@@ -103,7 +104,8 @@ extension KubernetesClient: ClusterHealthSource {
         do {
             try await body(&report)
         } catch ClusterAPIError.unreachable(let text) where report.checks.isEmpty {
-            // If even the health checks are unreachable, send no further requests.
+            // If the API server does not even answer its health endpoints, give up the health report, and send no
+            // further requests.
             throw ClusterAPIError.unreachable(text)
         } catch let error as ClusterAPIError {
             report.skippedChecks.append("\(section): \(error)")

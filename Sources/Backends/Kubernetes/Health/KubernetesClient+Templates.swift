@@ -26,7 +26,7 @@ extension KubernetesClient {
         return trial
     }
 
-    /// Returns one pod manifest in JSON for each workload of a kind.
+    /// Builds a pod manifest in JSON from the pod template of each workload of this kind.
     private func pods(of kind: String, _ plural: String) async throws -> [(WorkloadID, String)] {
         let request = APITransport.Request(path: "/apis/apps/v1/\(plural)", purpose: "list \(plural)")
         let bytes = try await retryPolicy.run {
@@ -59,9 +59,9 @@ extension KubernetesClient {
         return (WorkloadID(kind: kind, namespace: namespace, name: name), String(decoding: data, as: UTF8.self))
     }
 
-    /// The reason why the server would reject the pod. Nil if it would create the pod.
+    /// The reason why the API server would reject the pod. Nil if the server would create the pod.
     ///
-    /// - Throws: `ControlError.refused` if the user may not create pods.
+    /// - Throws: `ClusterAPIError.refused` if the user may not create pods.
     private func rejectionReason(of pod: String, in namespace: String) async throws -> String? {
         let request = APITransport.Request(
             method: .POST,

@@ -94,8 +94,8 @@ extension UnsafeBufferPointer<UInt8> {
         return UInt64(littleEndian: UnsafeRawPointer(baseAddress).loadUnaligned(fromByteOffset: index, as: UInt64.self))
     }
 
-    /// Returns a mask in which the high bit marks the first byte that equals `byte`. Only the lowest set bit is
-    /// reliable: later bytes may be marked by mistake.
+    /// Searches the eight bytes of `word` for `byte`. In the result, the first matching byte has its high bit set. Only
+    /// the lowest set bit is reliable: later bytes may be marked by mistake.
     @inline(__always)
     private static func matchMask(of byte: UInt8, in word: UInt64) -> UInt64 {
         let difference = word ^ (UInt64(byte) &* lowBits)

@@ -127,7 +127,7 @@ extension JSONCursor {
         return valid
     }
 
-    /// Reads the escape at `index` and moves past it.
+    /// Decodes the JSON escape sequence at `index`, and moves `index` past it.
     private func escape(in raw: UnsafeBufferPointer<UInt8>, _ index: inout Int) throws(JSONError) -> String {
         let byte = raw[index + 1]
         index += 2

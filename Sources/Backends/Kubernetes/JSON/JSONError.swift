@@ -4,7 +4,8 @@ struct JSONError: Error, Hashable, CustomStringConvertible {
         /// The input ends in the middle of a value.
         case truncated
         case unexpected(String)
-        /// A selector uses an unknown operator, probably from a newer Kubernetes.
+        /// A selector uses an operator that Evenkeel does not know, instead of `In`, `Exists` and so on. The operator
+        /// probably comes from a newer Kubernetes.
         case unknownOperator(String)
     }
 

@@ -9,7 +9,7 @@ import SystemPackage
 package struct CredentialPlugin: Sendable, Hashable {
     package var command: String
     package var arguments: [String]
-    /// Variables that are added to this process's environment.
+    /// The environment variables that the plugin gets in addition to Evenkeel's own environment.
     package var environment: [String: String]
     package var apiVersion: String
     /// The kubeconfig's `installHint`, shown if the program is missing.
@@ -114,7 +114,8 @@ extension CredentialPlugin {
         return own.reduce(Environment.inherit) { $0.updating([.init(stringLiteral: $1.key): $1.value]) }
     }
 
-    /// Searches `PATH` for a command without a slash. Any other command is a file path.
+    /// Returns the path of the plugin's program. A command without a slash is searched in `PATH`. Any other command is
+    /// a file path.
     private func executable() throws -> String {
         let folders = (ProcessInfo.processInfo.environment["PATH"] ?? "/usr/bin:/bin").split(separator: ":")
         let candidates = command.contains("/") ? [command] : folders.map { "\($0)/\(command)" }
@@ -129,7 +130,7 @@ extension CredentialPlugin {
 // MARK: What it says
 
 extension CredentialPlugin {
-    /// True if the line asks for a login in a browser or with a device code.
+    /// True if this line of the plugin's output asks the user to log in, in a browser or with a device code.
     private static func asksForLogin(_ line: String) -> Bool {
         let text = line.lowercased()
         if ["devicelogin", "device code", "enter the code"].contains(where: text.contains) { return true }

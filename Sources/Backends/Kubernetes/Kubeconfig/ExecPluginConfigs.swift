@@ -7,6 +7,8 @@ import Yams
 enum ExecPluginConfigs {
     private static let name = "client.authentication.k8s.io/exec"
 
+    /// Reads the extension `client.authentication.k8s.io/exec` of each cluster in a kubeconfig.
+    ///
     /// - Returns: the extension as JSON, by cluster name.
     static func read(_ root: Node) -> [String: String] {
         var configs: [String: String] = [:]

@@ -5,7 +5,7 @@ import Yams
 /// The API server's address and the user's credentials, from one context of a kubeconfig.
 package struct Kubeconfig: Sendable, Hashable {
     package var context: String
-    /// An http or https URL.
+    /// The API server's URL, with http or https.
     package var server: String
     package var certificateAuthority: PEMData?
     package var skipsVerification: Bool
@@ -48,7 +48,8 @@ package struct Kubeconfig: Sendable, Hashable {
         return try KubeconfigResolver(files: files).resolve(context: context)
     }
 
-    /// Parses a kubeconfig from another machine. The kubeconfig must not refer to files, programs or proxies.
+    /// Parses a kubeconfig that was read from another machine, such as a control-plane node. The kubeconfig must not
+    /// refer to files, programs or proxies.
     ///
     /// - Parameters:
     ///   - location: the kubeconfig's location, for messages.

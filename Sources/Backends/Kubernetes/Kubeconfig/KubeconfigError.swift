@@ -6,10 +6,12 @@ package enum KubeconfigError: Error, Hashable, Sendable {
     case invalid(String, why: String)
     case noCurrentContext(String, known: [String])
     case unknown(String, kind: String, name: String, known: [String])
-    /// `instead` names a supported alternative.
+    /// The kubeconfig uses a feature that Evenkeel does not support. `what` names the feature, and `instead` names a
+    /// supported alternative.
     case unsupported(String, what: String, instead: String = "a client certificate or a token")
     case unreadable(String, file: String)
-    /// A kubeconfig from another machine refers to a file, a program or a proxy.
+    /// A kubeconfig that was read from another machine, such as a node, refers to a file, a program or a proxy.
+    /// Evenkeel cannot use these on the local computer.
     case notSelfContained(String, what: String)
 
     static func summary(of error: any Error) -> String {

@@ -3,7 +3,8 @@ import Foundation
 /// Resolves a context to its cluster and user, and reads the files that they refer to.
 struct KubeconfigResolver {
     let files: [(path: String, file: KubeconfigFile)]
-    /// True if the kubeconfig is from another machine, so the files and programs that it names are not available here.
+    /// True if the kubeconfig was read from another machine, such as a node. The files and programs that it names are
+    /// then not available on the local computer.
     var isRemote = false
 
     private var allPaths: String { files.map(\.path).joined(separator: ", ") }
@@ -58,7 +59,8 @@ struct KubeconfigResolver {
             throw KubeconfigError.invalid(configPath, why: "user \u{201C}\(name)\u{201D} has no \(missing)")
         }
         if let file = user.tokenFile, !file.isEmpty {
-            // A token file takes precedence over a fixed token, because the token in the file may be rotated.
+            // Read the token file once, so that an unreadable file is reported early. A token file takes precedence
+            // over a fixed token, because the token in the file may be rotated.
             _ = try text(file, configPath)
             config.tokenFile = absolute(file, configPath)
         } else if let token = user.token, !token.isEmpty {
@@ -85,7 +87,8 @@ struct KubeconfigResolver {
         )
     }
 
-    /// Nil for an entry without a value.
+    /// Returns the value of a kubeconfig entry, such as a cluster or a user. Nil for an entry without a value. Throws
+    /// if the entry is invalid.
     private func read<Value>(
         _ entry: KubeconfigFile.LazilyValidatedEntry<Value>?,
         of configPath: String

@@ -12,6 +12,8 @@ struct PluginCredential: Sendable {
     /// The certificate and key for TLS. Nil if the plugin returned none.
     private(set) var identity: HTTPOptions.ClientCertificate?
 
+    /// Creates the credential from the output of a credential plugin.
+    ///
     /// - Parameter fields: the `status` of an ExecCredential.
     init(_ fields: [String: String]) {
         func text(_ name: String) -> String? { fields[name].flatMap { $0.isEmpty ? nil : $0 } }
@@ -24,7 +26,9 @@ struct PluginCredential: Sendable {
     /// True if the credential is valid for more than one more minute.
     func isFresh(at now: Instant) -> Bool { expires.map { now + .seconds(60) < $0 } ?? true }
 
-    /// - Throws: `ControlError` if the certificate or its key cannot be read.
+    /// Prepares the plugin's client certificate and key for TLS, and stores them in `identity`.
+    ///
+    /// - Throws: `ClusterAPIError` if the certificate or its key cannot be read.
     mutating func loadIdentity(from source: String) throws {
         guard let certificate else { return }
         let own = Kubeconfig.PEMData(pem: certificate, source: source)

@@ -10,8 +10,8 @@ struct SnapshotCompleteness: Hashable, Sendable {
     /// True if at least one node has a Ready condition.
     var hasNodeReadiness = false
 
-    /// Every cluster has at least four built-in namespaces. So a dump with fewer pod lists does not cover all
-    /// namespaces.
+    /// Every cluster has at least four built-in namespaces. `kubectl cluster-info dump` writes one pod list for each
+    /// namespace. So a dump with fewer pod lists does not cover all namespaces.
     private static let minNamespaces = 4
 
     /// True if the cluster seems to have pods that are not in the snapshot.

@@ -15,7 +15,8 @@ package enum SnapshotError: Error, Hashable, Sendable {
     /// The file contains an error response of the API server instead of objects.
     case errorResponse(String, file: String)
 
-    /// A file format that contains no objects, or a compression that is not supported.
+    /// The format of a file that cannot be read as a snapshot. Either the format contains no Kubernetes objects, or its
+    /// compression is not supported.
     package enum UnsupportedFormat: Hashable, Sendable {
         case zstandard
         case zip
@@ -26,7 +27,8 @@ package enum SnapshotError: Error, Hashable, Sendable {
         case webPage
     }
 
-    /// True if the file is not a snapshot at all. In a folder, such a file is skipped.
+    /// True if the error means that the file is not a snapshot at all. When Evenkeel reads a whole folder, it skips
+    /// such a file.
     var isNotSnapshot: Bool {
         switch self {
         case .notObjects, .format, .empty, .errorResponse: true

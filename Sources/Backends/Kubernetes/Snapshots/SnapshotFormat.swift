@@ -50,10 +50,12 @@ enum SnapshotFormat: Hashable {
         return .unknown
     }
 
+    /// Detects the file's format from the start of one line. Nil if the line starts no known format.
+    ///
     /// - Parameter prefix: the start of a line that is not empty.
     private static func format(of prefix: String, from offset: Int, line: Int, isFirst: Bool) -> SnapshotFormat? {
-        // A `[` does not always start a JSON array: a log line may also begin with one. So after the first line, check
-        // the next character too.
+        // A `[` does not always start a JSON array: a log line may also begin with `[`. So on every line but the first,
+        // `{`, white space or the end of the line must follow.
         let isArray =
             prefix.hasPrefix("[") && (isFirst || prefix.dropFirst().first.map { $0 == "{" || $0.isWhitespace } ?? true)
         if prefix.hasPrefix("{") || isArray { return .json(at: offset) }

@@ -19,11 +19,13 @@ package enum SnapshotReader {
     ) throws(SnapshotError) -> Cluster {
         var all = try collect(paths, standardInput)
         all.owners.startsFirst = startsFirst
-        // Consume the collector: with a second reference, changing the pods would copy all of them.
+        // Use `consume`, so that no second reference to the collected objects remains. With a second reference, Swift
+        // would copy all pods when they are changed (copy-on-write).
         return (consume all).cluster()
     }
 
-    /// Reduces a snapshot to the fields that planning needs.
+    /// Reads a cluster from files, and returns a snapshot that can be saved as one file. The snapshot keeps only the
+    /// fields that planning needs.
     package static func take(
         from paths: [String],
         standardInput: FileHandle = .standardInput
@@ -58,7 +60,8 @@ package enum SnapshotReader {
     /// The maximum size of a stream of unknown length, in bytes.
     private static let maxBytes = 4 << 30
 
-    /// Reads a stream. Stops early if its first lines contain no objects, because some programs never stop writing.
+    /// Reads all data from a stream, such as standard input. Stops early if the first lines contain no Kubernetes
+    /// objects, because some programs never stop writing.
     private static func content(of input: FileHandle, _ file: String) throws -> Data {
         var data = Data()
         while let part = try input.read(upToCount: 1 << 20), !part.isEmpty {
@@ -110,6 +113,9 @@ package enum SnapshotReader {
         }
     }
 
+    /// Reads the Kubernetes objects from the bytes of one file into `collector`. Archives and compressed data are
+    /// unpacked first.
+    ///
     /// - Parameter layer: the number of archives or encodings that were already unpacked.
     static func read(
         _ bytes: UnsafeRawBufferPointer,
@@ -214,7 +220,8 @@ package enum SnapshotReader {
 }
 
 extension JSONCursor {
-    /// Skips terminal output after the objects: a prompt, kubectl's Forbidden errors, or the container logs in a dump.
+    /// Skips text that follows the Kubernetes objects in a file. Examples are a shell prompt, kubectl's Forbidden
+    /// errors, and the container logs of `kubectl cluster-info dump`.
     fileprivate mutating func skipTerminalOutput(into collector: inout KubernetesObjectCollector) {
         while !isAtEnd(), isAtPlainText {
             if bytes[offset...].starts(with: "==== START logs".utf8) {

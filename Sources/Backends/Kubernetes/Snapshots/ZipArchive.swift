@@ -34,7 +34,7 @@ enum ZipArchive {
             guard let count = bytes.number(at: position + 10, bytes: 2),
                 let start = bytes.number(at: position + 16, bytes: 4)
             else { break }
-            // These values mean ZIP64, which is not supported.
+            // If the entry count or the offset has its maximum value, the archive uses ZIP64, which is not supported.
             if count == 0xFFFF || start == 0xFFFF_FFFF { throw ReadError.unsupported }
             return (count, start)
         }

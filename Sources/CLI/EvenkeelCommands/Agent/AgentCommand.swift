@@ -61,8 +61,8 @@ struct AgentCommand: AsyncParsableCommand {
         }
     }
 
-    /// Checks once for dead machines, and once for new orders (signed remote instructions). A failure of the first
-    /// check does not prevent the second.
+    /// Does the agent's work once. First checks for dead nodes (nodes whose machine has failed), and then for new
+    /// orders (signed remote instructions). A failure of the first check does not prevent the second.
     private func checkOnce(_ agent: SiteAgent, _ machines: DeadMachineMonitor) async throws {
         var failure = agent.cluster.connectionError
         do { if failure == nil { try await machines.check(once: true) } } catch {
@@ -101,6 +101,8 @@ struct AgentCommand: AsyncParsableCommand {
 
     private var selfUpdate: SelfUpdate { service.selfUpdate(at: clusterOptions) }
 
+    /// Creates the agent, which fetches and carries out orders (signed remote instructions) for this cluster.
+    ///
     /// - Parameter known: the cluster's details from this process's last successful connection.
     private func agent(_ settings: Settings, known: AgentClusterInfo? = nil) async throws -> SiteAgent {
         let orders = settings.orders
@@ -131,8 +133,9 @@ struct AgentCommand: AsyncParsableCommand {
         }
     }
 
-    /// Returns the cluster's details. If the cluster is unreachable, returns the last known details, because the agent
-    /// must still send reports and accept the revocation of an order.
+    /// Returns the cluster's details, such as its name and ID. If the cluster is unreachable, returns the last known
+    /// details. The agent must then still send reports, and accept that an order (a signed remote instruction) is
+    /// revoked.
     ///
     /// While a new Evenkeel executable is being tested after a self-update, an unreachable cluster is an error instead.
     private func cluster(_ settings: Settings, known: AgentClusterInfo?) async throws -> AgentClusterInfo {

@@ -25,8 +25,8 @@ extension ClusterOptions {
     ) async throws -> any ClusterBackend {
         let isConnecting = AtomicFlag()
         defer { isConnecting.lower() }
-        // Report a failed route to the API only during the first connection. Later, such notes would disturb the
-        // progress output of the run.
+        // Tell the user when a connection to the API fails and another route is tried, but only during the first
+        // connection. Later, such notes would disturb the progress output of the run.
         let note: @Sendable (String) -> Void = { reason in
             if isConnecting.isRaised { Console.printNote("note: \(reason); trying another route") }
         }
@@ -86,7 +86,8 @@ extension ClusterOptions {
 
     private func localKubeconfig(_ settings: Settings) throws -> (config: Kubeconfig, path: String) {
         let environment = ProcessInfo.processInfo.environment["KUBECONFIG"]
-        // With `kubernetes.via`, the setting `kubernetes.kubeconfig` names a file on a node, not a local file.
+        // If the setting `kubernetes.via` is used, Evenkeel reaches the API through SSH to a node. The setting
+        // `kubernetes.kubeconfig` then names a file on that node, not a local file.
         let own = settings.kubernetes.via.isEmpty ? settings.kubernetes.kubeconfig : nil
         let path = kubeconfig ?? own ?? environment ?? HomeFolder.path + "/.kube/config"
         let config =

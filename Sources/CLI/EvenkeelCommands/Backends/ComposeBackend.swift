@@ -13,7 +13,9 @@ extension ClusterOptions {
         kubeconfig == nil && swarmVia == nil && settings.compose.isConfigured ? settings.compose : nil
     }
 
-    /// - Parameter access: the SSH access to the hosts. Nil uses the options and the settings.
+    /// Connects to the Docker engines of the Compose hosts, and returns the backend.
+    ///
+    /// - Parameter access: the SSH access to the hosts. Nil uses the command-line options and the settings.
     func connect(
         _ compose: ComposeSettings,
         _ settings: Settings,
@@ -69,8 +71,8 @@ struct ShellCommandLoadBalancer: LoadBalancer {
         throw ClusterAPIError.unexpected("balancer.\(key) for \(host): \(failure)")
     }
 
-    /// True if every load balancer has at least one of the hosts configured. There may be several load balancers, one
-    /// on each machine where the commands run.
+    /// True if every load balancer has at least one of the hosts configured. The load balancer commands from the
+    /// settings may run on several machines, and each machine may have its own load balancer.
     func knowsAny(of hosts: [String]) async throws -> Bool {
         guard let known = settings.hasHostScript else { return true }
         for target in commandTargets {

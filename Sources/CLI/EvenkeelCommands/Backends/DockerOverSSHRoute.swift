@@ -50,7 +50,7 @@ private struct DockerOverSSHConnection: DockerConnection {
 
     var socket: String { forwarding.socket }
 
-    /// Closes the forwarded socket, and also the SSH connection. The caller closes because the Docker engine did not
+    /// Closes the forwarded socket, and also the SSH connection. This method is called when the Docker engine did not
     /// answer, so the SSH connection may be dead too.
     func close() async {
         await forwarding.close()

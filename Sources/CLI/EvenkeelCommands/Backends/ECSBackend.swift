@@ -15,7 +15,8 @@ extension ClusterOptions {
         let environment = ProcessInfo.processInfo.environment
         let profile = try AWSProfile.chosen(ecs.profile, environment: environment, home: HomeFolder.path)
         let own = ecs.cluster?.split(separator: ":", omittingEmptySubsequences: false)
-        // An ARN names its region: arn:aws:ecs:REGION:ACCOUNT:cluster/NAME.
+        // If the cluster is given as an ARN, the ARN contains the AWS region:
+        // `arn:aws:ecs:REGION:ACCOUNT:cluster/NAME`.
         let region =
             ecs.region ?? (own?.count == 6 ? own.map { String($0[3]) } : nil) ?? environment["AWS_REGION"]
             ?? environment["AWS_DEFAULT_REGION"] ?? profile?["region"]

@@ -27,7 +27,9 @@ extension ClusterOptions {
         return ecs(settings) == nil ? nil : .ecs
     }
 
-    /// - Throws: `CommandError` if the cluster's orchestrator does not support this kind of plan.
+    /// Checks that the cluster's orchestrator supports this kind of plan, such as the replacement of nodes.
+    ///
+    /// - Throws: `CommandError` if the orchestrator does not support it.
     func requireSupport(for purpose: PlanRequest.PlanKind, _ settings: Settings) throws {
         guard let other = otherSystem(settings) else { return }
         switch purpose {
@@ -46,7 +48,9 @@ extension ClusterOptions {
         }
     }
 
-    /// - Throws: `CommandError` if an option has no effect on this cluster.
+    /// Checks that the cluster's orchestrator supports all these command-line options.
+    ///
+    /// - Throws: `CommandError` if an option would have no effect on this cluster.
     func requireEffect(of options: [OrchestratorSpecificOption], _ settings: Settings) throws {
         guard let other = otherSystem(settings),
             let option = options.first(where: { $0.systems.unsupported.contains(other) })

@@ -20,12 +20,14 @@ final class SSHTunnelAPIRoute: APIServerRoute {
     private let files: [String]
     private let context: String?
     private let shell: SSHNodeShell
-    /// True once this route has worked. After that, a failure may be temporary, caused by the maintenance of the node
-    /// that the tunnel goes through.
+    /// True once a connection through this SSH tunnel has succeeded. After that, a failure may be temporary, because
+    /// the node that the tunnel goes through may be in maintenance.
     private let hasConnected = Atomic<Bool>(false)
 
     var name: String { target.node }
 
+    /// Creates a route to the API server through SSH to the control-plane node `target`.
+    ///
     /// - Parameters:
     ///   - file: the path of the kubeconfig on the node. Nil uses the first default path that exists.
     ///   - context: nil uses the kubeconfig's current context.
@@ -87,7 +89,8 @@ final class SSHTunnelAPIRoute: APIServerRoute {
     }
 }
 
-/// A local port that a node forwards to its API server over SSH. TLS passes through end to end.
+/// A connection to an API server through an SSH tunnel: a local port is forwarded to the API server of a node. TLS is
+/// not interrupted by the tunnel.
 struct SSHTunnelAPIConnection: APIConnection {
     let config: Kubeconfig
     let shell: SSHNodeShell

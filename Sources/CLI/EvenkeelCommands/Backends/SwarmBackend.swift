@@ -11,7 +11,9 @@ extension ClusterOptions {
         return kubeconfig == nil && settings.swarm.isConfigured ? settings.swarm : nil
     }
 
-    /// - Parameter access: the SSH access to the managers. Nil uses the options and the settings.
+    /// Connects to a manager of the Docker Swarm, and returns the backend.
+    ///
+    /// - Parameter access: the SSH access to the managers. Nil uses the command-line options and the settings.
     func connect(
         _ swarm: SwarmSettings,
         _ settings: Settings,

@@ -3,7 +3,7 @@ import Reporting
 /// A text of the dashboard, in English and Korean.
 struct BilingualText: Hashable, Sendable, Encodable, ExpressibleByStringInterpolation {
     let en: String
-    /// Nil if there is no translation.
+    /// The Korean text. Nil if there is no translation.
     let ko: String?
 
     init(_ text: String) {

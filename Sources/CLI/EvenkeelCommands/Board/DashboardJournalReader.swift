@@ -33,7 +33,8 @@ actor DashboardJournalReader {
         var samples = 0
     }
 
-    /// The inputs of a dashboard state. If they are unchanged, the cached state is still valid.
+    /// The inputs from which the dashboard's state is computed. If the inputs are unchanged, the cached state is still
+    /// valid.
     private struct StateCacheKey: Hashable {
         var run: String
         var events: Int
@@ -45,18 +46,20 @@ actor DashboardJournalReader {
 
     private var latest: (source: StateCacheKey, state: DashboardState)?
 
+    /// Opens a journal for reading, to show one of its runs on the dashboard.
+    ///
     /// - Parameters:
     ///   - file: the path of the journal.
     ///   - run: the ID of the run. Nil for the latest run.
-    ///   - location: the command-line options that selected the journal. The commands that the page suggests repeat
-    ///     these options.
+    ///   - location: the command-line options that selected the journal. The dashboard adds these options to the
+    ///     commands that it suggests to the user.
     init(_ file: String, run: String?, location: JournalLocation, time: some WallClock) throws {
         journal = try SQLiteJournal.openForReading(path: file)
         (runID, self.location, self.time) = (run, location, time)
     }
 
-    /// Selects the run to show. If the latest run is wanted, calling this method again switches to a run that has
-    /// started in the meantime.
+    /// Selects the run that the dashboard shows. If the user has named no run, each call selects the latest run, which
+    /// may have started since the last call.
     func open() async throws {
         let runs = try await journal.runs()
         let record = try JournalLocation.pick(runID, of: runs, in: journal.file)
@@ -179,7 +182,8 @@ actor DashboardJournalReader {
 
     private func text(_ english: String) -> BilingualText {
         if let known = texts[english] { return known }
-        // Limit the cache, because names and times keep producing new texts.
+        // Clear the cache of translated texts when it gets large. The texts contain names and times, so new texts keep
+        // coming.
         if texts.count > 10_000 { texts = [:] }
         let text = BilingualText(english)
         texts[english] = text

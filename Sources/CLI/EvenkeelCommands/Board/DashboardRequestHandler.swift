@@ -78,8 +78,8 @@ struct DashboardRequestHandler: Sendable {
         var shown: DashboardState?
         var lastSentAt = time.now
         while true {
-            // Read `isClosing` before the run's state. If the server is closing, the state is then the final one, and
-            // is still sent.
+            // Check whether the server is closing before reading the run's state, not afterwards. This order ensures
+            // that the browser gets the run's final state before the stream ends.
             let isEnding = openStreams.isClosing
             let state = try await currentState()
             let now = time.now

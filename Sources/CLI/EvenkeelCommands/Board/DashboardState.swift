@@ -19,7 +19,7 @@ struct DashboardState: Hashable, Sendable {
         var nodesTotal: Int
         /// The remaining time, such as `12 min left`.
         var timeLeft: BilingualText?
-        /// The command that the user may need next.
+        /// The command that the dashboard suggests to the user as the next step.
         var next: String?
 
         private enum CodingKeys: String, CodingKey {
@@ -37,10 +37,10 @@ struct DashboardState: Hashable, Sendable {
         var wave: Int
         /// The node's phase, as in `evenkeel status --output json`.
         var phase: String
-        /// The label of the phase.
+        /// The text that the dashboard shows for the node's maintenance phase.
         var state: BilingualText
         var since: Int64?
-        /// The node's current activity, or the condition that it waits for.
+        /// The text that says what is happening on the node now, or what the node's maintenance is waiting for.
         var text: BilingualText
         var bars: [PhaseBar]
     }
@@ -60,7 +60,7 @@ struct DashboardState: Hashable, Sendable {
         var wanted: Int
         /// The minimum number of ready pods that the workload's PDBs require. Nil without a PDB.
         var minReady: Int?
-        /// False if the workload cannot be observed at the moment.
+        /// False if Evenkeel cannot see the workload's current state at the moment.
         var isObserved: Bool
 
         private enum CodingKeys: String, CodingKey {
@@ -71,7 +71,7 @@ struct DashboardState: Hashable, Sendable {
     }
 
     struct LogLine: Hashable, Sendable, Encodable {
-        /// The line number, counted from 1 over the whole run.
+        /// The number of this line in the run's log, counted from 1.
         var number: Int
         var at: Int64
         var text: BilingualText
@@ -80,7 +80,7 @@ struct DashboardState: Hashable, Sendable {
     var head: RunHeader
     var nodes: [Node]
     var workloads: [Workload]
-    /// The latest lines, the oldest first.
+    /// The latest lines of the run's log, the oldest first.
     var log: [LogLine]
 }
 
@@ -95,7 +95,7 @@ struct DashboardUpdate: Hashable, Sendable, Encodable {
     var workloads: [DashboardState.Workload]
     var log: [DashboardState.LogLine]
 
-    /// Returns nil if nothing has changed.
+    /// Creates the update that changes a page from the state `shown` to `state`. Nil if nothing has changed.
     init?(to state: DashboardState, from shown: DashboardState?, now: Int64) {
         // Within one run, nodes and workloads are never removed, so it is enough to send the changes. If the page still
         // shows another run, send the full state.
@@ -111,7 +111,8 @@ struct DashboardUpdate: Hashable, Sendable, Encodable {
     }
 
     private static func changed<Entry: Hashable>(_ entries: [Entry], _ shown: [Entry]) -> [Entry] {
-        // Fast path: the entries are usually in the same order.
+        // Fast path: the old and the new list usually have the same entries in the same order, so compare them by
+        // position.
         if entries.count == shown.count { return zip(entries, shown).filter { $0 != $1 }.map(\.0) }
         let known = Set(shown)
         return entries.filter { !known.contains($0) }

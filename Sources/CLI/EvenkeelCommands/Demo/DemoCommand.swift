@@ -76,8 +76,8 @@ struct DemoCommand: AsyncParsableCommand {
                 try folder.write(try await server.kubeconfig(), to: "kubeconfig")
                 try folder.writeSettings(port: sshd.port)
                 group.addTask { try await walkthrough.run() }
-                // Wait for the first task to end. Normally the demo's walkthrough ends first, unless a server fails or
-                // a signal arrives.
+                // Wait until the first of the concurrent tasks ends. Normally that is the task that runs the demo's
+                // commands. Another task ends first if a server fails or a signal arrives.
                 try await group.next()
             }
         }
@@ -88,8 +88,8 @@ struct DemoCommand: AsyncParsableCommand {
         return (pace.map { ["--pace", $0.rawValue] } ?? []) + volume
     }
 
-    /// Throws if the folder holds an unfinished run. An interrupted demo leaves such a run, which cannot be resumed and
-    /// would block a new one.
+    /// Throws if the state folder holds an unfinished run. An interrupted demo leaves such a run. That run cannot be
+    /// resumed, and would block the run of a new demo.
     private static func requireNoUnfinishedRun(in record: String) async throws {
         guard let journal = tryOrLog({ try JournalLocation(state: record).journal() }),
             let last = try await journal.runs().first

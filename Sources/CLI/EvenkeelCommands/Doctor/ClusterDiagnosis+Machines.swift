@@ -18,7 +18,8 @@ extension ClusterDiagnosis {
         sort()
     }
 
-    /// Uses the kubelet's default thresholds: it removes images below 15 % free space, and evicts pods below 10 %.
+    /// Reports a node whose disks are nearly full. Uses the kubelet's default thresholds: the kubelet removes images
+    /// below 15 % free space, and evicts pods below 10 %.
     private mutating func checkDisks(_ node: String, _ facts: NodeFacts) {
         for disk in facts.disks where disk.totalBytes > 0 {
             let percent = disk.freeBytes * 100 / disk.totalBytes
@@ -40,8 +41,8 @@ extension ClusterDiagnosis {
     }
 
     private mutating func checkClock(_ node: String, _ facts: NodeFacts) {
-        // The network round trip makes the measured clock skew uncertain. Subtract this uncertainty, so that only a
-        // certain skew is reported.
+        // The network round trip makes the measured clock skew imprecise. Subtract the possible error, so that only a
+        // skew that surely exists is reported.
         let skewMilliseconds = abs(facts.clockSkewMilliseconds) - facts.clockUncertaintyMilliseconds
         guard skewMilliseconds > 1000 else { return }
         let direction = facts.clockSkewMilliseconds > 0 ? "ahead of" : "behind"

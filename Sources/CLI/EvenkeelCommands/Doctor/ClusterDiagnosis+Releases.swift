@@ -18,7 +18,7 @@ extension ClusterDiagnosis {
     /// The number of upcoming minor versions to check.
     private static let minorsToCheck = 2
 
-    /// Reports what must change before upgrades to the next minor versions. A problem is reported as broken if it
+    /// Reports what must change before upgrades to the next minor versions. A problem gets the severity `broken` if it
     /// blocks `plan upgrade` to the next minor version, and the user has not accepted it. Other problems are warnings.
     ///
     /// - Parameters:
@@ -37,8 +37,8 @@ extension ClusterDiagnosis {
             let isNext = minor == server.minor + 1
             var missing = report.deprecated.count { Version($0.removedIn)?.minor == minor }
             if isNext, EmulatedVersionFlags(in: cluster) != nil { missing += 1 }
-            // A problem with an API object belongs to no single node. Attribute it to the API server nodes, whose
-            // upgrade it would block.
+            // A problem with an API object, such as a removed API version, belongs to no single node. Report it for the
+            // nodes that run an API server, because it would block their upgrade.
             var found = check.objectIssues(from: minor - 1, kubelets: minor - 1, to: minor)
                 .map { UpgradeFinding(concern: $0, nodes: servers) }
             for node in cluster.nodes where !node.isVirtual {
@@ -86,6 +86,8 @@ extension ClusterDiagnosis {
         }
     }
 
+    /// Builds one entry of the `evenkeel doctor` report from related upgrade problems.
+    ///
     /// - Parameter concernsOfFact: one or more upgrade problems that are caused by the same change in a Kubernetes
     ///   release.
     private static func entry(
@@ -114,9 +116,9 @@ extension ClusterDiagnosis {
         )
     }
 
-    /// Reports the `--emulated-version` flag. It is expected during a trial upgrade, which keeps the old behavior so
-    /// that a rollback is possible. After any other upgrade, the flag silently keeps the cluster at the old minor
-    /// version.
+    /// Warns if the control plane has the `--emulated-version` flag. The flag is expected during a trial upgrade: the
+    /// new binaries behave like the old version, so that a rollback stays possible. After any other upgrade, the flag
+    /// silently keeps the cluster at the old minor version.
     mutating func checkEmulatedVersion(_ cluster: Cluster) {
         guard let flags = EmulatedVersionFlags(in: cluster) else { return }
         guard let emulated = cluster.emulatedVersion else {
@@ -136,7 +138,8 @@ extension ClusterDiagnosis {
         )
     }
 
-    /// For example `ready for 1.36; 2 things have to change before 1.37`.
+    /// A summary of how ready the cluster is for the next Kubernetes releases. For example `ready for 1.36; 2 things
+    /// have to change before 1.37`.
     private var readinessText: String {
         nextReleases.map { release in
             guard release.missing == 0 else {

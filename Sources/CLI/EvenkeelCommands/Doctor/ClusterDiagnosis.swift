@@ -34,6 +34,8 @@ struct ClusterDiagnosis: Encodable {
         case apiVersion, kind, system, version, nodes, pods, checksPassed, notes, nextReleases, findings
     }
 
+    /// Diagnoses a cluster for `evenkeel doctor`.
+    ///
     /// - Parameters:
     ///   - system: the orchestrator's name.
     ///   - waivers: the findings that the user has accepted in the settings. An accepted finding is only a warning,
@@ -256,8 +258,8 @@ struct ClusterDiagnosis: Encodable {
         }
     }
 
-    /// Checks the PDBs by planning a maintenance of all nodes, without running it. If no node can be drained at all,
-    /// also reports every other finding that blocks a node.
+    /// Finds PDBs that would block a drain. To do so, makes a maintenance plan for all nodes, but does not run it. If
+    /// no node can be drained at all, also reports the other findings that block the drains.
     private mutating func checkDisruptionBudgets(_ cluster: Cluster, _ now: Instant) {
         let rules: [Finding.Rule] = [.impossibleBudget, .twoBudgets, .uncountedBudget, .unhealthyPods, .emptyBudget]
         let planner = Planner(
@@ -271,11 +273,12 @@ struct ClusterDiagnosis: Encodable {
         for finding in plan.findings
         where rules.contains(finding.rule) || plan.waves.isEmpty && finding.blocksNode {
             let subject = finding.budget.map { "\($0)" } ?? finding.pod.map { "\($0)" } ?? finding.node ?? ""
-            // Report each workload once, because its pods or tasks are usually blocked for the same reason.
+            // Report a problem only once for each workload, not once for each pod. The pods of one workload are usually
+            // blocked for the same reason.
             let cause = rules.contains(finding.rule) ? subject : finding.workload.map { "\($0)" } ?? finding.fix
             guard seen.insert("\(finding.rule.rawValue) \(cause)").inserted else { continue }
-            // Report a finding as broken only if it is a PDB that blocks a drain. Other findings are warnings, because
-            // a cluster can work well even if its nodes cannot be drained.
+            // Give the severity `broken` only to a PDB that blocks a drain. Other findings are warnings, because a
+            // cluster can work well even if its nodes cannot be drained.
             let isBroken = rules.contains(finding.rule) && finding.severity == .obstacle
             add(finding.rule.rawValue, isBroken ? .broken : .warning, subject, finding.message, finding.fix)
         }

@@ -7,7 +7,7 @@ struct MachineHealthReport: Sendable {
     var facts: [String: NodeFacts]
     /// The status of each etcd member, by the name of its node.
     var etcd: [String: EtcdStatusReport]
-    /// The configuration that only the upgrade checks need.
+    /// The configuration from the nodes, such as the kubelet's, that only the checks before an upgrade need.
     private(set) var evidence = PreUpgradeNodeConfigs()
     /// One line for each check that could not run, with the reason.
     var failedChecks: [String]

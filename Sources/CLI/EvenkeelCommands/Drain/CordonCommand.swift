@@ -77,8 +77,8 @@ struct UncordonCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
-    /// Only nodes that this run or user has cordoned are uncordoned. Nil selects nodes that were cordoned without
-    /// Evenkeel; the user writes `none` for that, or the older `nobody`.
+    /// The run or user whose cordons the command may remove; by default the current user. Nil selects nodes that were
+    /// cordoned without Evenkeel. The user writes `none` for that case, or the older `nobody`.
     private var cordonOwner: String? { ["none", "nobody"].contains(owner) ? nil : owner ?? CurrentUser.name }
 
     func run() async throws {

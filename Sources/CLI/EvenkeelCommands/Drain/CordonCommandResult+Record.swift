@@ -8,8 +8,8 @@ import Storage
 import Support
 
 extension CordonCommandResult {
-    /// Records the nodes that were cordoned manually, so that `status` lists them and reports count them as out of
-    /// service.
+    /// Records in the journal that a user has cordoned these nodes by hand. `evenkeel status` then lists the nodes, and
+    /// reports count them as out of service.
     ///
     /// - Parameter state: the state folder that the user has named, if any.
     func recordCordons(on backend: any ClusterBackend, _ settings: Settings, state: String?) async {
@@ -42,8 +42,9 @@ extension CordonCommandResult {
         } catch { Console.printNote("evenkeel: no record says that the nodes are cordoned: \(error)") }
     }
 
-    /// Records that a user has uncordoned nodes that a finished or aborted run, or a manual drain, had left cordoned.
-    /// Nothing is recorded for a run that can still be resumed, because such a run checks its nodes itself.
+    /// Records that a user has uncordoned nodes by hand. The nodes were left cordoned by a manual drain, or by a
+    /// finished or aborted run. Nothing is recorded for a run that can still be resumed, because such a run checks its
+    /// nodes itself.
     ///
     /// - Parameters:
     ///   - run: who had cordoned the nodes: a run's ID, or a user's name after a manual drain.

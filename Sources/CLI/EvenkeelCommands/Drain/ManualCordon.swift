@@ -9,8 +9,10 @@ struct ManualCordon {
     private let dryRun: Bool
     private let steps: RunningStepCheck?
 
+    /// Creates the object that cordons and uncordons nodes.
+    ///
     /// - Parameters:
-    ///   - dryRun: if true, only reports what would happen.
+    ///   - dryRun: if true, nothing is changed, and the result only says what would happen.
     ///   - steps: checks, before an uncordon, whether a playbook step is still executing on the node. Nil skips this
     ///     check.
     init(_ backend: any ClusterBackend, dryRun: Bool, steps: RunningStepCheck? = nil) {
@@ -26,22 +28,23 @@ struct ManualCordon {
         )
     }
 
-    /// Uncordons the nodes.
+    /// Uncordons the nodes, but only those that `owner` has cordoned.
     ///
-    /// - Parameter owner: only nodes that this run or user has cordoned are uncordoned. Nil selects nodes that were
-    ///   cordoned without Evenkeel.
+    /// - Parameter owner: the run or user that the node's `evenkeel.io/cordoned-by` annotation must name. Nil selects
+    ///   nodes that were cordoned without Evenkeel.
     func uncordon(_ names: [String], of owner: String?) async throws -> CordonCommandResult {
         let nodes = try await change(names, for: "uncordon") {
             try await uncordon($0, $1, of: owner)
         } settle: {
-            // Wait until the uncordoned nodes accept pods again. Normally a run waits for that, but this command works
-            // outside a run.
+            // Wait until the uncordoned nodes accept pods again. Normally a run does this waiting, but `evenkeel
+            // uncordon` works without a run.
             try await backend.waitForReturningNodes()
         }
         return CordonCommandResult(kind: "Uncordon", nodes: nodes)
     }
 
-    /// Applies `body` to each node. All names are checked before the first node is changed.
+    /// Applies `body` to each named node. Checks first that all these nodes exist, so that a misspelt name changes no
+    /// node.
     private func change(
         _ names: [String],
         for purpose: String,
@@ -108,17 +111,21 @@ struct ManualCordon {
         return try await removeOutOfServiceTaint(on: node, of: wanted, after: state(name, outcome))
     }
 
-    /// Detects a leftover `evenkeel.io/cordoned-by` annotation: Evenkeel cordoned the node, and another tool has
-    /// uncordoned it. Returns the run or user that the annotation names. Nil if there is no such leftover, or if
-    /// `wanted` is neither that name nor the current user.
+    /// Detects a leftover `evenkeel.io/cordoned-by` annotation. It is left over if Evenkeel cordoned the node, and
+    /// another tool then uncordoned the node.
+    ///
+    /// Returns the run or user that the leftover annotation names. Returns a name only if `wanted` is that same name,
+    /// or is the current user. Otherwise returns nil.
     private func staleOwner(of node: Node?, _ wanted: String?) -> String? {
         guard let node, !node.unschedulable, let owner = node.cordonOwner else { return nil }
         return [owner, CurrentUser.name].contains(wanted) ? owner : nil
     }
 
-    /// Removes Evenkeel's leftover annotations from a node that another tool has uncordoned. The annotations would keep
-    /// autoscalers from removing the node. They would also make the node's next cordon look like one by the earlier run
-    /// or user.
+    /// Removes the annotations that Evenkeel set when it cordoned the node. They are left over if another tool has
+    /// uncordoned the node.
+    ///
+    /// The leftover annotations would keep autoscalers from removing the node. Also, Evenkeel would attribute the
+    /// node's next cordon to the run or user in the old annotation.
     private func removeStaleAnnotations(
         of owner: String,
         from name: String,
@@ -202,7 +209,7 @@ struct CordonCommandResult: Encodable, Sendable {
     let kind: String
     let nodes: [NodeCordonResult]
 
-    /// One line for each node.
+    /// The result as text, with one line for each node.
     var text: String { nodes.map { "\($0.node) \($0.outcome)" }.joined(separator: "\n") }
 
     /// The nodes that stay cordoned, because a different run, user or tool has cordoned them.

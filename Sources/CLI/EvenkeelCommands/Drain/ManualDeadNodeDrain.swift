@@ -17,8 +17,10 @@ struct ManualDeadNodeDrain: Sendable {
 
     private static let purpose = "drain"
 
+    /// Creates the drain of a powered-off node, without starting it.
+    ///
     /// - Parameters:
-    ///   - claim: the evidence that the machine is off.
+    ///   - claim: the user's evidence that the node's machine is off.
     ///   - deletesNode: true to delete the Node object at the end.
     init(of node: String, _ claim: PowerOffProof, deletesNode: Bool, _ access: SSHAccessResolver) {
         (self.node, self.claim, self.deletesNode, self.access) = (node, claim, deletesNode, access)
@@ -34,10 +36,12 @@ struct ManualDeadNodeDrain: Sendable {
         return [control.forecast, text].compactMap(\.self).joined(separator: "\n")
     }
 
+    /// Drains the powered-off node, and records the drain.
+    ///
     /// - Parameters:
     ///   - state: the folder in which the drain is recorded; nil for the cluster's default folder.
     ///   - limit: the timeout of the drain.
-    /// - Throws: ``CommandError`` with its exit code if the drain timed out or was interrupted.
+    /// - Throws: ``CommandError`` with an exit code if the drain timed out or was interrupted.
     func run(
         on backend: any ClusterBackend,
         _ settings: Settings,
@@ -61,7 +65,10 @@ struct ManualDeadNodeDrain: Sendable {
         return try await backend.withLock(for: Self.purpose) { try await finish(drain, on: backend, limit) }
     }
 
-    /// - Throws: if the node cannot be drained. Nothing has changed in that case.
+    /// Finds the node, checks that its machine is powered off, and creates the object that removes its pods. Changes
+    /// nothing in the cluster.
+    ///
+    /// - Throws: if the node cannot be drained.
     private func prepare(
         on backend: any ClusterBackend
     ) async throws -> (dead: Node, proof: String, site: PoweredOffNodeCleaner) {

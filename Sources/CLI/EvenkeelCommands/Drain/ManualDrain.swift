@@ -22,7 +22,9 @@ struct ManualDrain: Sendable {
     private let timeouts: TimeoutSettings
     private let timeout: Duration
 
-    /// - Parameter limit: the timeout of the drain; nil for the one from the settings.
+    /// Creates the drain of one node, without starting it.
+    ///
+    /// - Parameter timeout: the timeout of the drain. If nil, the drain timeout from the settings is used.
     init(of node: String, _ policy: MaintenancePolicy, _ timeouts: TimeoutSettings, timeout: Duration?) {
         (self.node, self.policy, self.timeouts) = (node, policy, timeouts)
         self.timeout = timeout ?? timeouts.drain
@@ -48,8 +50,10 @@ struct ManualDrain: Sendable {
         return planner.plan()
     }
 
-    /// - Parameter state: the folder in which the drain is recorded; nil for the cluster's default folder.
-    /// - Throws: ``CommandError`` with its exit code if the drain halted or was interrupted.
+    /// Drains the node, and records the drain in a journal.
+    ///
+    /// - Parameter state: the folder of that journal; nil for the cluster's default folder.
+    /// - Throws: ``CommandError`` with an exit code if the drain halted or was interrupted.
     func run(
         on backend: any ClusterBackend,
         _ settings: Settings,
@@ -109,7 +113,7 @@ struct ManualDrain: Sendable {
             try await notices.during { try await RunSignalHandler.run(run, SuggestedCommands()) { progress.note($0) } }
         }
         guard case .halted(let reason) = ending.conclusion else { return }
-        // Add the reasons why evicted pods are still on the node.
+        // The drain did not finish. Add to the error message why evicted pods are still on the node.
         let why = ([reason] + (try await backend.evictionDelays(on: node))).joined(separator: "; ")
         throw CommandError(
             "gave up safely: \(why); \(await cordonStatusText(run, wasCordoned))",
@@ -126,9 +130,9 @@ struct ManualDrain: Sendable {
 }
 
 extension SQLiteJournal {
-    /// Opens the journal of manual drains.
+    /// Opens the journal that records the drains which users start by hand.
     ///
-    /// - Parameter state: the state folder that the user has named, if any.
+    /// - Parameter state: the folder for Evenkeel's records, if the user has named one.
     static func open(drains state: String?, of cluster: ClusterIdentity) throws -> SQLiteJournal {
         let file = try StateFolder.drains(state: state, cluster: cluster)
         let journal = try SQLiteJournal.open(path: file)

@@ -19,10 +19,13 @@ enum ManualDrainRecords {
         var wasDrained = true
     }
 
-    /// The number of most recent drains that are read. Older ones are ignored.
+    /// The maximum number of recorded drains to read, starting with the newest. Older drains are ignored.
     private static let maxRecords = 50
 
-    /// - Parameter journal: the path of the cluster's journal of runs.
+    /// Returns the nodes that users have drained or cordoned by hand, and that Evenkeel has not uncordoned since.
+    ///
+    /// - Parameter journal: the path of the cluster's journal of runs. The journal of manual drains is in the same
+    ///   folder.
     static func cordoned(beside journal: String) async -> [CordonedNode] {
         let file = StateFolder.drains(beside: journal)
         guard FileManager.default.fileExists(atPath: file),
@@ -33,7 +36,7 @@ enum ManualDrainRecords {
         }
     }
 
-    /// Records that the nodes were uncordoned.
+    /// Records in the journal of manual drains that the nodes were uncordoned.
     static func recordUncordon(of nodes: [String], at now: Instant, beside journal: String) async throws {
         let file = StateFolder.drains(beside: journal)
         guard FileManager.default.fileExists(atPath: file) else { return }

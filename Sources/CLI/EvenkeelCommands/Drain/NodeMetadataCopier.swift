@@ -7,10 +7,11 @@ struct NodeMetadataCopier {
     private let backend: any ClusterBackend
     private let dryRun: Bool
 
-    /// - Parameter dryRun: if true, only reports what would happen.
+    /// Creates the copier. With `dryRun`, the copier changes no node, and only reports what it would copy.
     init(_ backend: any ClusterBackend, dryRun: Bool) { (self.backend, self.dryRun) = (backend, dryRun) }
 
-    /// - Parameter old: the source node. It may already be deleted.
+    /// Copies the labels, taints and annotations that users have set on the node `old` to `node`. The node `old` may
+    /// already be deleted.
     func copyMetadata(from old: String, to node: String) async throws -> NodeMetadataCopyResult {
         guard let register = backend.nodeReplacement else {
             throw UserError("\(backend.system) has no node metadata to copy")

@@ -11,12 +11,15 @@ import Support
 struct PowerOffProof: Hashable, Sendable {
     private let confirmedNode: String?
     private let check: String?
-    /// True to remove the node's etcd member. If nil, the member is removed when the Node object is deleted.
+    /// Whether the drain removes the node's member from the etcd cluster. If nil, the member is removed only if the
+    /// drain also deletes the Node object.
     let removesEtcdMember: Bool?
 
+    /// Creates the evidence from the user's command-line options.
+    ///
     /// - Parameters:
     ///   - confirmedNode: the node that the user confirms to be powered off.
-    ///   - check: a command that exits with 0 if the machine is off.
+    ///   - check: a command that exits with 0 if the node's machine is off.
     init(confirmedNode: String?, check: String?, removesEtcdMember: Bool?) {
         (self.confirmedNode, self.check, self.removesEtcdMember) = (confirmedNode, check, removesEtcdMember)
     }
@@ -25,7 +28,9 @@ struct PowerOffProof: Hashable, Sendable {
     /// help from its kubelet.
     var isProvided: Bool { confirmedNode != nil || check != nil }
 
-    /// - Returns: a description of the evidence that the node's machine is powered off.
+    /// Checks the user's evidence that the node's machine is powered off.
+    ///
+    /// - Returns: a description of the evidence.
     /// - Throws: `UserError` if the evidence does not show that the machine is off.
     func prove(_ node: Node, _ access: SSHAccessResolver) async throws -> String {
         if node.ready {
@@ -48,9 +53,11 @@ struct PowerOffProof: Hashable, Sendable {
         return "by `\(command)`, and it does not answer over SSH"
     }
 
-    /// Throws unless an SSH connection to the node's own address gets no response, as expected of a powered-off
-    /// machine. A refused connection, a wrong key or a refused login shows that the machine is still on. An unknown
-    /// host name or a failing jump host proves nothing.
+    /// Tries an SSH connection to the node's own address, and expects no response, because the machine should be
+    /// powered off. Throws in every other case.
+    ///
+    /// A refused connection, a wrong key or a refused login shows that the machine is still on. An unknown host name or
+    /// a failing jump host does not show whether the machine is off.
     private func requireNoSSHResponse(of node: Node, _ access: SSHAccessResolver) async throws {
         var access = access
         let target = access.target(of: node)

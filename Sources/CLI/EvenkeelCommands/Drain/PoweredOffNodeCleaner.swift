@@ -16,10 +16,12 @@ struct PoweredOffNodeCleaner: DeadNodeCleanupOperations {
     private var uidToDelete: String?
     private let control: any PoweredOffNodeAPI
 
+    /// Prepares the removal of a powered-off node's pods and etcd member. Changes nothing in the cluster yet.
+    ///
     /// - Parameters:
     ///   - node: nil if the node is no longer in the cluster.
     ///   - proof: a description of the evidence that the node's machine is powered off.
-    /// - Throws: if the node cannot be drained. Nothing has changed in that case.
+    /// - Throws: if the node cannot be drained.
     init(
         _ node: Node?,
         proof: String,

@@ -6,22 +6,26 @@ import NIOPosix
 import NodeAccess
 import Support
 
-/// Checks whether a playbook step is still executing on a node. Used before the node is uncordoned.
+/// Checks whether a playbook step is still executing on a node. `evenkeel uncordon` makes this check before it
+/// uncordons the node.
 struct RunningStepCheck: Sendable {
     private let access: SSHAccessResolver
     private let become: SSHSettings.PrivilegeEscalation
     private let sudoPassword: String?
 
-    /// The timeout for the check over SSH. An unreachable node must not prevent the uncordon.
+    /// The timeout for asking the node over SSH whether a playbook step is executing. Without a timeout, an unreachable
+    /// node could not be uncordoned.
     private static let timeout: Duration = .seconds(10)
 
+    /// Creates the check, which logs in to nodes over SSH.
+    ///
     /// - Parameter sudoPassword: nil if sudo needs no password.
     init(_ access: SSHAccessResolver, become: SSHSettings.PrivilegeEscalation, sudoPassword: String?) {
         (self.access, self.become, self.sudoPassword) = (access, become, sudoPassword)
     }
 
-    /// - Returns: the playbook script that is executing on the node. Nil if there is none, or if the check fails; a
-    ///   failure is printed.
+    /// Asks the node over SSH which playbook script is executing on it. Returns nil if no script is executing. If the
+    /// node cannot be asked, prints the error and returns nil.
     func script(on node: Node) async -> RunningScript? {
         var access = access
         let target = access.target(of: node)

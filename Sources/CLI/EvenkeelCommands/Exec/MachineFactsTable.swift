@@ -24,7 +24,9 @@ struct MachineFactsTable {
 
     private static let heads = ["NODE", "SYSTEM", "KERNEL", "KUBELET", "UP", "REBOOT", "FREE", "CLOCK", "CERTIFICATES"]
 
-    /// - Parameter now: the time from which certificate expiry is counted.
+    /// Creates the table from the facts of each machine.
+    ///
+    /// - Parameter now: the current time, used to show how soon certificates expire.
     init(_ lines: [MachineFacts], now: Instant) {
         let rows =
             [Self.heads]

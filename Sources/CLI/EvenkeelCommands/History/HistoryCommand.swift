@@ -44,7 +44,7 @@ struct HistoryListCommand: AsyncParsableCommand {
                 var style = TextLayoutOptions.forTerminal(
                     since: histories.map(\.record.startedAt).min() ?? MonotonicWallClock().now
                 )
-                // If the output is a file, use a width that fits every column.
+                // If the output goes to a file and not to a terminal, make the table wide enough for all its columns.
                 if Console.screenHeight == nil { style.width = 200 }
                 Console.printStyled(list.text(style))
             }

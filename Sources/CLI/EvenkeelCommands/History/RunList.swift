@@ -43,7 +43,8 @@ struct RunList {
         )
     }
 
-    /// Returns "aborted by USER", or nil if the run was not aborted.
+    /// Returns the text "aborted by USER", with the name of the user who aborted the run. Nil if the run was not
+    /// aborted.
     private static func abortReason(of history: RunHistory) -> String? {
         history.events.reversed().lazy.compactMap {
             if case .aborting(let user) = $0.event { "aborted by \(user)" } else { nil }

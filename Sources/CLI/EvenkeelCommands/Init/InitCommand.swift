@@ -59,7 +59,7 @@ struct InitCommand: AsyncParsableCommand {
         }
     }
 
-    /// Summarizes the cluster and the login test, and names the next command.
+    /// Returns a summary of the cluster and of the SSH login test, with the command that the user should run next.
     private func summary(of cluster: Cluster, _ system: String, _ login: SSHLoginTestResult) -> String {
         let version = cluster.serverVersion.map { " \($0)" } ?? ""
         var lines = ["\(system)\(version), \(cluster.nodes.count.counted("node")). Settings are in \(output)."]

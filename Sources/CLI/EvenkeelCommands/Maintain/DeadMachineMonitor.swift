@@ -10,14 +10,16 @@ struct DeadMachineMonitor {
     private let live: any ScheduledMaintenanceContext
     private let tool: DefaultDeadMachineHandler
 
-    /// The minimum time between two checks. A check happens only when the watch delivers an event.
+    /// The minimum time between two checks for dead machines. A check happens only when the watch on the cluster
+    /// delivers an event.
     private static let checkInterval = Duration.seconds(30)
 
     init(_ clusterOptions: ClusterOptions, _ program: AgentCommandRunner, _ live: any ScheduledMaintenanceContext) {
         (self.clusterOptions, self.live, tool) = (clusterOptions, live, DefaultDeadMachineHandler(program, live))
     }
 
-    /// Watches forever. If the settings are unreadable or the cluster is unreachable, logs the error and tries again.
+    /// Watches the cluster for dead machines, without end. If the settings are unreadable or the cluster is
+    /// unreachable, logs the error and tries again.
     func watch() async throws {
         while true {
             do { try await check(once: false) } catch {
@@ -52,8 +54,8 @@ struct DeadMachineMonitor {
         }
     }
 
-    /// Returns the ID of the run that holds Evenkeel's cluster lock. The ID is the first word of the holder name. It
-    /// stays the same if another computer takes the run over.
+    /// Returns the ID of the run that holds Evenkeel's Lease (its lock on the cluster). The ID is the first word of the
+    /// Lease's holder name. The ID stays the same if another computer continues the run.
     private static func lockHolder(of backend: any ClusterBackend) async throws -> String? {
         guard let lock = try await backend.lock(), !lock.isExpired else { return nil }
         return String(lock.holder.prefix { $0 != " " })

@@ -11,8 +11,8 @@ import Synchronization
 /// Gives unattended maintenance access to the real settings file, state folder and cluster.
 final class LiveMaintenanceContext: ScheduledMaintenanceContext {
     private struct State {
-        /// The last settings that could be read. If the settings file becomes unreadable, the hooks from these settings
-        /// are notified.
+        /// The last settings that could be read. If the settings file becomes unreadable, these settings still say
+        /// which hooks (webhooks or commands) to notify.
         var settings: Settings
         /// The records of unattended maintenance as they are stored in the cluster, by record name.
         var stored: [String: String] = [:]
@@ -25,7 +25,9 @@ final class LiveMaintenanceContext: ScheduledMaintenanceContext {
     private let folder: String
     private let state: Mutex<State>
 
-    /// - Parameter state: the folder in which runs are recorded.
+    /// Creates the context for one cluster.
+    ///
+    /// - Parameter folder: the folder in which runs are recorded.
     init(_ options: ClusterOptions, _ settings: Settings, cluster: ClusterIdentity, state folder: String) {
         (self.options, self.cluster, self.folder) = (options, cluster, folder)
         state = Mutex(State(settings: settings))
@@ -71,8 +73,8 @@ final class LiveMaintenanceContext: ScheduledMaintenanceContext {
             let remote = try Self.run(of: copy, isActive: isLeased)
             guard let history, history.record.startedAt >= copy.run.startedAt else { return remote }
             if history.record.id != copy.run.id { return local }
-            // The run is recorded both in the local journal and in the cluster. If this Evenkeel pod wrote both, prefer
-            // the journal: it is written first, so it is at least as new.
+            // The run has two records: the local journal, and a copy in the cluster. Find out whether this Evenkeel pod
+            // wrote both. If so, prefer the journal: it is always written first, so it is at least as new as the copy.
             let isOwn = copy.isWritten(by: "\(copy.run.id) \(CurrentUser.holder(journal: journal))")
             return isOwn && history.sessions.count >= remote.summary.sessionCount ? local : remote
         }
@@ -119,8 +121,8 @@ final class LiveMaintenanceContext: ScheduledMaintenanceContext {
                 try await $0.maintenanceRecords?.maintenanceRecord(named: name)
             }
         } catch ClusterAPIError.denied {
-            // Ignore the missing permission here. The first attempt to write the run state fails too, and reports the
-            // problem.
+            // The user may not read the run state in the cluster. Ignore this error here. A later attempt to write the
+            // run state fails too, and that failure is reported.
             return nil
         }
     }

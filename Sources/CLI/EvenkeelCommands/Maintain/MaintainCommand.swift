@@ -46,7 +46,8 @@ struct MaintainCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
-    /// The interval between two notifications to the `heartbeat` hooks.
+    /// The interval between two heartbeats. A heartbeat notifies the hooks (webhooks or commands) that subscribe to the
+    /// `heartbeat` event.
     private static let heartbeatInterval: Duration = .seconds(300)
 
     func run() async throws {
@@ -76,8 +77,9 @@ struct MaintainCommand: AsyncParsableCommand {
         }
     }
 
-    /// Creates the object that performs the maintenance actions. Does not fail if the cluster is unreachable at
-    /// startup, because the hooks must still be notified of that problem.
+    /// Creates the object that performs the actions of `evenkeel maintain`. Does not fail if the cluster is unreachable
+    /// at startup. The command must keep running, so that it can report that problem to the user's hooks (webhooks or
+    /// commands).
     private func tool(
         _ settings: Settings
     ) async throws -> (MaintenanceCommandRunner, MaintenanceStateFiles) {
@@ -119,8 +121,8 @@ struct MaintainCommand: AsyncParsableCommand {
                     "the next window opens at \(ZonedTimeFormatter.system(from: opening).shortTime(opening, now: SystemWallClock().now))"
                 )
             }
-            // While sleeping, check every second whether a user has asked for a pause. The pause must be saved in the
-            // cluster before the pod that runs Evenkeel is deleted.
+            // While sleeping, check every second whether a user has asked to pause maintenance. The request must be
+            // saved in the cluster quickly, because it would be lost if the pod that runs Evenkeel were deleted.
             let end =
                 MonotonicWallClock().now + min(next.since(SystemWallClock().now), MaintenanceScheduler.pollInterval)
             let known = tool.pauseRequest

@@ -124,8 +124,8 @@ struct AgentOrderShowCommand: AsyncParsableCommand {
         }
     }
 
-    /// Lists the plan's waves and its full playbook. The user must see all of this, because signing the order approves
-    /// all of it.
+    /// Lists the plan's waves and its full playbook, for review before the user signs an order (an instruction for a
+    /// remote Evenkeel agent). Nothing is left out, because the signature approves everything.
     private static func lines(_ plan: Plan) -> [String] {
         let size = "\(plan.nodes.count.counted("node")) in \(plan.waves.count.counted("wave"))"
         var lines = ["\(plan.request.title), \(size)"]

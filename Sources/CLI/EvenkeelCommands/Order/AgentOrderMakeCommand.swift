@@ -125,7 +125,8 @@ struct AgentOrderMakeCommand: AsyncParsableCommand {
         return order
     }
 
-    /// An unreadable snapshot only gives a warning, because the site checks the selector again.
+    /// Returns the nodes in a snapshot file, to check a node selector against them. If the file is unreadable, only
+    /// prints a warning, because the remote cluster's Evenkeel agent checks the selector again.
     private static func nodes(inSnapshot file: String) -> [Node] {
         do { return try Cluster(snapshots: [file], startsFirst: false).nodes } catch {
             Console.printNote("evenkeel: the selector is not checked against a snapshot that cannot be read: \(error)")
@@ -177,8 +178,8 @@ struct AgentOrderMakeCommand: AsyncParsableCommand {
         return report
     }
 
-    /// Returns the target cluster's identity, and the serial number for the new order (a signed instruction for a
-    /// remote agent). Both come from the options, or from the agent's last report.
+    /// Returns the two values that a new order (a signed instruction for a remote agent) needs: the target cluster's
+    /// identity, and a serial number. Both come from the command-line options, or from the agent's last report.
     private func clusterAndSerial(at now: Instant) async throws -> (cluster: String, serial: Int) {
         let last = try await lastReport(at: now)
         guard let cluster = clusterID ?? last?.identity, let serial = serial ?? last.map({ $0.serial + 1 }) else {
@@ -206,8 +207,9 @@ struct AgentOrderMakeCommand: AsyncParsableCommand {
         return (start, max(now, start ?? now) + length)
     }
 
-    /// Returns the files that the playbook uploads to the nodes, to attach them to the order for the remote site. A
-    /// file that is missing on this computer is not attached, so the remote site must already have it.
+    /// Returns the files that the playbook uploads to the nodes. They are attached to the order (a signed instruction
+    /// for a remote agent). A file that is missing on this computer is not attached, so the agent's computer must
+    /// already have that file.
     private func files(of source: LoadedPlan) throws -> [AgentOrderAttachment]? {
         let carried = try PlaybookFilesToUpload(of: source.plan, in: source.plan.playbook?.uploadFolder ?? ".")
         let files = try carried.paths.compactMap { path -> AgentOrderAttachment? in

@@ -12,7 +12,9 @@ struct ChosenPlaybook: Sendable {
     let attached: EmbeddedPlaybook
     private var inputs: [String: String]
 
-    /// - Parameter inputs: the values of the inputs, each as `NAME=VALUE`.
+    /// Loads and validates the playbook file.
+    ///
+    /// - Parameter inputs: the values of the playbook's inputs, each as `NAME=VALUE`.
     init(file: String, inputs: [String]) throws {
         let source = try PlaybookFile(file)
         playbook = source.playbook
@@ -79,7 +81,7 @@ struct ChosenPlaybook: Sendable {
         )
     }
 
-    /// Returns the only nodes that the playbook may run on. Nil if it may run on any.
+    /// Returns the names of the nodes to which the playbook restricts itself. Nil if the playbook may run on any node.
     func nodes(in cluster: Cluster) throws -> [String]? {
         if let unknown = playbook.unknownNodes(in: cluster.nodes.map(\.name)).first {
             throw UserError("\(unknown)")
@@ -89,10 +91,11 @@ struct ChosenPlaybook: Sendable {
 }
 
 extension EmbeddedPlaybook {
-    /// The folder against which the playbook's relative upload paths are resolved: the folder of the playbook file.
+    /// The folder of the playbook file. Relative paths of files to upload are resolved against this folder.
     ///
-    /// The playbook is first searched where it was at the time of planning. On another computer it may be missing
-    /// there. Then its path is tried relative to the working folder, and finally its file name in the working folder.
+    /// Evenkeel searches for the playbook file in three places, because the plan may have been made on another
+    /// computer. First: its location at the time of planning. Second: its path, relative to the working folder. Third:
+    /// its file name in the working folder.
     var uploadFolder: String {
         let planned = plannedFile
         let candidates = [planned, URL(fileURLWithPath: file), URL(fileURLWithPath: planned.lastPathComponent)]

@@ -10,12 +10,14 @@ struct DurationHistoryLoader: Sendable {
     private let cluster: ClusterIdentity?
     private let playbook: EmbeddedPlaybook?
 
-    /// The number of most recent runs that are read.
+    /// The maximum number of earlier runs whose durations are read, starting with the newest run.
     private static let maxRuns = 10
 
+    /// Creates the loader for one cluster.
+    ///
     /// - Parameters:
-    ///   - state: the state folder that the user has named, if any.
-    ///   - cluster: the cluster's name in the state folder; nil if unknown.
+    ///   - state: the folder in which runs are recorded, if the user has named one.
+    ///   - cluster: the name under which the cluster's runs are recorded; nil if unknown.
     init(
         state: String? = nil,
         cluster: ClusterIdentity? = nil,
@@ -30,7 +32,7 @@ struct DurationHistoryLoader: Sendable {
         guard state != nil || cluster != nil else { return MeasuredDurations([]) }
         return await measured {
             let file = try StateFolder.file(state: state, cluster: cluster ?? ClusterIdentity(""))
-            // In the default folder, a missing journal is normal: there may have been no run yet.
+            // If the user has named no state folder, a missing journal is not an error: there may have been no run yet.
             guard state != nil || FileManager.default.fileExists(atPath: file) else { return nil }
             return try SQLiteJournal.openForReading(path: file)
         }
@@ -47,7 +49,8 @@ struct DurationHistoryLoader: Sendable {
         }
     }
 
-    /// Returns the node reports of recent runs with the same playbook.
+    /// Returns the report of each node that recent runs have maintained. Uses only runs whose playbook has the same
+    /// name as the playbook of the new plan.
     private func nodes(from journal: SQLiteJournal) async throws -> [SingleRunReport.Node] {
         var nodes: [SingleRunReport.Node] = []
         for record in try await journal.runs().prefix(Self.maxRuns) {

@@ -1,18 +1,21 @@
 import Support
 
-/// Parses a line `NAME=VALUE` from a file that a shell may also read. If `sh` would get a different value from the
-/// line, the line is rejected.
+/// Parses a line `NAME=VALUE` from an environment file. A shell may read the same file, so a line is rejected if `sh`
+/// would get a different value than Evenkeel.
 ///
-/// The exception is an unquoted value that is not one shell word, such as `two words` or `a&b`. Its meaning is clear,
-/// so it is taken literally.
+/// There is one exception: an unquoted value that is not a single shell word, such as `two words` or `a&b`. The meaning
+/// of such a value is clear, so Evenkeel takes it literally.
 struct EnvFileAssignment {
     let name: String
     let value: String
 
     private static let advice = "put the value between single quotes"
 
+    /// Parses one line of the form `NAME=VALUE`.
+    ///
     /// - Returns: nil for an empty line or a comment.
-    /// - Throws: ``UserError`` for an invalid line. The message never includes the line, which may contain a secret.
+    /// - Throws: ``UserError`` for an invalid line. The error message never includes the line, which may contain a
+    ///   secret.
     init?(line: Substring) throws {
         var rest = line.drop(while: Self.isBlank)
         if rest.allSatisfy(\.isWhitespace) || rest.hasPrefix("#") { return nil }

@@ -10,6 +10,8 @@ struct IntermediateUpgradeVersions {
     /// The parsed versions, the oldest first.
     let versions: [Version]
 
+    /// Parses the versions that the user has passed with `--through`.
+    ///
     /// - Throws: ``UserError`` if a text is not a full version such as `1.34.2`, or its minor version is not older than
     ///   `target`.
     init(_ texts: [String], before target: Version) throws {

@@ -6,6 +6,8 @@ import Planning
 import Support
 
 extension LoadedPlan {
+    /// Reads a plan from a file.
+    ///
     /// - Throws: ``UserError`` if the file is not a plan.
     static func read(_ path: String) throws -> LoadedPlan {
         guard let data = try UserInputFile.contents(of: path, limit: UserInputFile.largeMaxBytes) else {
@@ -15,9 +17,10 @@ extension LoadedPlan {
         return try LoadedPlan(text: try TextFileDecoder.decode(data, of: path), named: path)
     }
 
-    /// Reads a plan for a run.
+    /// Reads a plan from a file, in order to execute the plan.
     ///
-    /// - Throws: ``UserError`` if the file is not a plan, or has anonymized names.
+    /// - Throws: ``UserError`` if the file is not a plan, or if the plan has the placeholder names of an anonymized
+    ///   snapshot.
     static func readForRun(_ path: String) throws -> LoadedPlan {
         let source = try read(path)
         if source.plan.anonymizedAt == nil { return source }
@@ -28,7 +31,8 @@ extension LoadedPlan {
         )
     }
 
-    /// Restores the real names in the plan, from the list that `evenkeel snapshot --names` has written.
+    /// Restores the real object names in a plan that was made from an anonymized snapshot. `path` is the list of names
+    /// that `evenkeel snapshot --names` has written.
     ///
     /// - Throws: ``UserError`` if the file is not such a list, or belongs to another snapshot.
     func restored(withNamesIn path: String) throws -> LoadedPlan {
@@ -52,8 +56,9 @@ extension EmbeddedPlaybook {
     /// The SHA-256 of the playbook's text and input values, in hexadecimal. It identifies what runs on the nodes. For a
     /// playbook without inputs and includes, it equals the SHA-256 of the playbook's file.
     var digest: String {
-        // Put a zero byte before each input. YAML never contains a zero byte, so a playbook's text cannot produce the
-        // same digest as another playbook with inputs.
+        // The digest covers the playbook's text, followed by its inputs. Separate them with zero bytes, which YAML
+        // never contains. Otherwise two different pairs of playbook and inputs could join to the same text, and have
+        // the same digest.
         let values = inputs.sorted { $0.key < $1.key }.map { "\0\($0.key)=\($0.value)" }
         return LoadedPlan.digest(of: text + values.joined())
     }

@@ -3,8 +3,9 @@ import Support
 
 /// Validates node names that users type.
 enum NodeNameValidator {
-    /// - Parameter option: the option or command that the name came from, for the error message.
-    /// - Returns: the node with this name.
+    /// Returns the node with this name. Throws if the cluster has no such node.
+    ///
+    /// - Parameter option: the option or command in which the user typed the name, for the error message.
     @discardableResult
     static func check(_ name: String, option: String, in cluster: Cluster) throws -> Node {
         if let node = cluster.node(name) { return node }

@@ -10,6 +10,8 @@ struct NodeSelectorCheck {
     /// The maximum number of labels or values that are suggested when a selector matches no node.
     private static let maxSuggestions = 6
 
+    /// Creates the check for one label selector.
+    ///
     /// - Parameter text: the selector as the user typed it.
     init(text: String, selector: LabelSelector, cluster: Cluster) {
         (self.text, self.selector, self.cluster) = (text, selector, cluster)
@@ -46,7 +48,8 @@ struct NodeSelectorCheck {
         return sorted.prefix(Self.maxSuggestions).joined(separator: ", ") + (rest > 0 ? " and \(rest) more" : "")
     }
 
-    /// Returns the edit distance. A label is also compared without its domain prefix.
+    /// Returns the edit distance between a node label and a word that the user typed. The label is also compared
+    /// without its domain prefix, such as `kubernetes.io/`, and the smaller distance is returned.
     private func distance(_ label: String, _ word: String) -> Int {
         min(
             SpellingSuggestion.distance(label, word),

@@ -14,7 +14,8 @@ struct NodeSkippingOptions: ParsableArguments {
     )
     var onlyNeeded = false
 
-    /// Runs the playbook's `needed` script on the requested nodes, if the option is set.
+    /// Runs the playbook's `needed` script on the requested nodes, to find out which of them need maintenance. Does
+    /// nothing without `--only-needed`.
     func answers(
         of request: PlanRequest,
         _ playbook: ChosenPlaybook?,

@@ -160,8 +160,8 @@ struct PlanMaintenance: PlanningSubcommand {
 
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
-    /// The nodes that `evenkeel maintain` has already maintained, which the plan leaves out. Unlike nodes named with
-    /// `--skip`, they need not exist any more.
+    /// The nodes that `evenkeel maintain` has already maintained. The plan leaves these nodes out. A name in this list
+    /// is accepted even if the node no longer exists, unlike a name in `--skip`.
     @Option(help: .hidden)
     var served: [String] = []
 

@@ -15,6 +15,8 @@ struct PlanMaker: Sendable {
     /// Findings from checks that have already run on the nodes over SSH.
     var machineFindings: [Finding] = []
 
+    /// Creates the plan maker for one cluster.
+    ///
     /// - Parameter measured: the durations measured in earlier runs, used for the plan's time estimates.
     init(
         on cluster: Cluster,
@@ -77,8 +79,9 @@ struct PlanMaker: Sendable {
         return PlanDocument(plan: plan, notes: notes)
     }
 
-    /// Adds a waiver (an accepted finding) for each selected node that the current user has cordoned. Without the
-    /// waiver, the existing cordon would keep the node out of the plan. Such nodes stay cordoned after the run.
+    /// Lets the plan include the selected nodes that the current user has already cordoned. Normally a cordoned node
+    /// causes a finding that keeps the node out of the plan. So this adds a waiver (an acceptance of that finding) to
+    /// the policy for each such node. These nodes stay cordoned after the run.
     private func accepting(
         ownCordonsIn request: PlanRequest,
         _ policy: MaintenancePolicy,

@@ -78,8 +78,10 @@ struct PlanOptions: ParsableArguments {
     var state: String?
 }
 
-/// A command that creates a plan. Its option groups are deliberately not nested. In a debug build, ArgumentParser
-/// validates a nested group once more for each enclosing group.
+/// A command that creates a plan.
+///
+/// Its option groups are deliberately not nested, for speed. In a debug build, ArgumentParser validates a nested group
+/// once more for each enclosing group.
 protocol PlanningSubcommand: AsyncParsableCommand, Sendable {
     var options: PlanOptions { get }
     var detail: PlanOutputOptions { get }
@@ -167,7 +169,8 @@ extension PlanningSubcommand {
         }
     }
 
-    /// Reads the configuration of the kubelets and the control plane over SSH. Unreachable machines are reported.
+    /// Reads the configuration of the kubelets and the control plane from the nodes over SSH. Reports the nodes that
+    /// cannot be reached.
     private func machineEvidence(
         of cluster: Cluster,
         _ request: PlanRequest,
@@ -223,6 +226,8 @@ struct PlanOutputOptions: ParsableArguments {
     @Option(help: "The language of the html or markdown: en or ko.")
     var language: ReportLanguage = .en
 
+    /// Prints the plan in the output format that the user has chosen.
+    ///
     /// - Parameter assumptions: a text that explains what the plan's time estimate is based on, if that is known.
     func show(_ document: PlanDocument, _ next: NextCommandHint, assumptions: String? = nil) throws {
         let file = if case .run(let file, _) = next { file } else { nil as String? }

@@ -28,7 +28,8 @@ struct PlanShowCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let source = try LoadedPlan.read(file)
-            // Ignore notes that cannot be decoded, because the plan is valid without them.
+            // A plan file also has notes for the user. If the notes cannot be decoded, ignore them, because the plan is
+            // valid without them.
             let notes =
                 tryOrLog { try JSONDecoder().decode(PlanNotes.self, from: Data(source.text.utf8)) } ?? PlanNotes()
             let next = NextCommandHint.run(file: file, options: notes.runOptions ?? [])

@@ -3,10 +3,10 @@ import Planning
 import Support
 
 extension Planner {
-    /// Returns the plan if the verifier accepts it. Otherwise returns the latest earlier draft of the plan that the
-    /// verifier accepts.
+    /// Checks the plan with `PlanVerifier`, and returns the plan if it is safe. Otherwise falls back to the plans that
+    /// the planner found earlier in its search, and returns the latest safe one.
     ///
-    /// - Throws: ``UserError`` if the verifier accepts no draft.
+    /// - Throws: ``UserError`` if none of these plans passes the check.
     func verified(_ plan: Plan, on cluster: Cluster) throws -> Plan {
         switch verify(plan, by: PlanVerifier(cluster: cluster, policy: plan.policy, request: plan.request)) {
         case .verified: return plan

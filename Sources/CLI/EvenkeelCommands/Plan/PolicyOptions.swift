@@ -7,8 +7,10 @@ import Planning
 struct PolicyOptions<Scope: PolicyFlagSet>: ParsableArguments {
     @OptionGroup var flags: PolicyFlagParser<Scope>
 
-    /// The `--waive` options, with which the user accepts findings that would block the plan. They are not in
-    /// `PolicyOption.table`, because only the planner knows which findings can be accepted.
+    /// The `--waive` options, with which the user accepts findings that would block the plan.
+    ///
+    /// The other policy options are defined in `PolicyOption.table`. This option is defined here, because the table
+    /// does not know which findings can be accepted. Only the planner knows that.
     @Option(
         name: .customLong("waive"),
         help: ArgumentHelp(
@@ -19,6 +21,8 @@ struct PolicyOptions<Scope: PolicyFlagSet>: ParsableArguments {
     )
     var waivers: [Waiver] = []
 
+    /// Returns the policy from the settings, overridden by the command-line options.
+    ///
     /// - Parameters:
     ///   - file: the name of the settings file, for error messages.
     ///   - now: the current time, used to reject a `--waive` option that has expired.

@@ -17,7 +17,9 @@ struct TrialUpgrade {
 
     private static let first = Version(major: 1, minor: 33)
 
-    /// - Throws: ``CommandError`` if a rollback cannot be guaranteed for this upgrade.
+    /// Checks that the cluster can be upgraded to `target` in a way that allows a rollback.
+    ///
+    /// - Throws: ``CommandError`` if a rollback cannot be guaranteed.
     init(to target: Version, on cluster: Cluster) throws {
         func refuse(_ why: String) -> CommandError { CommandError("--trial: \(why)") }
         servers = cluster.controlPlane.servers.keys.sorted()
@@ -37,8 +39,8 @@ struct TrialUpgrade {
         step = TrialPhase(.trial, from: from, to: target)
     }
 
-    /// Changes the plan request into one for a trial upgrade: only the control plane is upgraded, and it emulates the
-    /// old version.
+    /// Changes the plan request so that the upgrade can be rolled back (`--trial`). Only the control plane is upgraded,
+    /// and it emulates the old version.
     func apply(to request: inout PlanRequest) throws {
         if let node = servers.first(where: request.skippedNodes.contains) {
             throw CommandError("--trial: the settings skip \(node), and the whole control plane takes part")
@@ -48,22 +50,25 @@ struct TrialUpgrade {
     }
 }
 
-/// Plans the end of a trial upgrade, in which the upgraded control plane still emulates the old version. The plan
-/// either confirms the upgrade or rolls it back. It uses the live cluster, and the playbook and policy of the trial
-/// upgrade.
+/// Creates the plan that either confirms a trial upgrade or rolls it back. In a trial upgrade (`--trial`), the control
+/// plane has the new version but still emulates the old one. The new plan uses the live cluster, and the same playbook
+/// and policy as the trial upgrade.
 struct TrialUpgradeEndPlanner {
     private let kind: TrialPhase.Kind
 
-    /// - Parameter kind: whether to confirm the trial upgrade (the phase that can still be rolled back) or to roll it
-    ///   back.
+    /// Creates the planner for the end of a trial upgrade (a control-plane upgrade that can still be rolled back).
+    ///
+    /// - Parameter kind: whether to confirm that upgrade or to roll it back.
     init(kind: TrialPhase.Kind) { self.kind = kind }
 
     private var option: String { kind == .confirm ? "--finish-upgrade" : "--rollback" }
 
-    /// - Parameter waivers: the findings that the user has accepted in the settings. They apply in addition to those
-    ///   accepted for the trial upgrade.
-    /// - Throws: ``CommandError`` if the last run was not a trial upgrade (`--trial`), or a rollback is no longer
-    ///   possible.
+    /// Creates the plan that confirms or rolls back a trial upgrade (`--trial`, a control-plane upgrade that can still
+    /// be rolled back).
+    ///
+    /// - Parameter waivers: the findings that the user has accepted in the settings. The findings that were accepted
+    ///   for the trial upgrade stay accepted too.
+    /// - Throws: ``CommandError`` if the last run was not a trial upgrade, or a rollback is no longer possible.
     func plan(
         on backend: any ClusterBackend,
         _ settings: Settings,
@@ -87,8 +92,8 @@ struct TrialUpgradeEndPlanner {
         return try LoadedPlan(text: plan.text(), named: "the plan for \(option)")
     }
 
-    /// Returns the most recent run. Skips runs that were meant to confirm a trial upgrade (`--finish-upgrade`), but
-    /// were aborted.
+    /// Returns the most recent run, which should be a trial upgrade (a control-plane upgrade that can still be rolled
+    /// back). Ignores later runs with `--finish-upgrade` that the user has aborted.
     private func lastTrialRun(in journal: SQLiteJournal) async throws -> RunHistory? {
         let runs = try await journal.runs()
         for record in runs {

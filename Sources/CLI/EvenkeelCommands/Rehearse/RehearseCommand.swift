@@ -122,8 +122,8 @@ struct RehearseCommand: AsyncParsableCommand {
         }
     }
 
-    /// The command-line arguments that repeat this simulation. With `--show-run` added, the command shows one of the
-    /// simulated runs.
+    /// The command-line arguments that repeat this simulation. The user can add `--show-run` to them, to see one of the
+    /// simulated runs in detail.
     private var command: [String] {
         ["rehearse", plan] + snapshot.cluster.flatMap { ["--snapshot", $0] } + clusterOptions.arguments
             + (state.map { ["--state-dir", $0] } ?? []) + (seed == 1 ? [] : ["--seed", "\(seed)"])

@@ -13,11 +13,15 @@ struct AvailabilityHistoryLoader: Sendable {
     private let now: Instant
     private let series: PrometheusHistoryReader
 
-    /// - Parameter series: additional measurements from Prometheus.
+    /// Creates the loader for the records at `location`.
+    ///
+    /// - Parameter series: reads additional measurements from Prometheus.
     init(_ location: JournalLocation, now: Instant, series: PrometheusHistoryReader = PrometheusHistoryReader()) {
         (self.location, self.now, self.series) = (location, now, series)
     }
 
+    /// Loads the availability history for a report, either on one run or on a time period.
+    ///
     /// - Parameters:
     ///   - run: the ID of the single run to report on. `.some(nil)` means the last run. Nil to report on `period`
     ///     instead.

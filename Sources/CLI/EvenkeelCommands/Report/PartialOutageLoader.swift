@@ -35,8 +35,8 @@ struct PartialOutageLoader {
         return true
     }
 
-    /// Reads the health samples of one run after another. Stops when each workload has a sample in which it is not
-    /// down.
+    /// Searches the given runs for the start or the end of an outage. Reads the health samples of one run after
+    /// another, until each workload has a sample in which it is not down.
     private func addSamples(
         of workloads: Set<WorkloadID>,
         to entries: inout [AvailabilityHistory.RunEntry],

@@ -15,8 +15,10 @@ struct ReportFilterValidator {
     /// The maximum number of names in an error message.
     private static let maxListedNames = 8
 
-    /// - Parameter now: names from all records up to this time are accepted, including records from before the report's
-    ///   period.
+    /// Collects the names of all recorded nodes and workloads.
+    ///
+    /// - Parameter now: all records up to this time are used, even records from before the period that the report
+    ///   covers.
     init(in history: AvailabilityHistory, upTo now: Instant) {
         let always = TimeRange(from: Instant(milliseconds: 0), to: now)
         let report = history.report(on: ReportPeriod(always, name: "always", zone: .current))
@@ -25,12 +27,13 @@ struct ReportFilterValidator {
         workloads = Set(report.workloads.map(\.workload) + report.probes.map(\.workload)).sorted()
     }
 
-    /// - Throws: ``UserError`` if nodes are recorded, but none with this name.
+    /// Throws a ``UserError`` if no recorded node has this name. Accepts any name if the records have no nodes at all.
     func check(node: String) throws {
         try check("--node \(node)", "node", nodes) { $0 == node }
     }
 
-    /// - Throws: ``UserError`` if workloads are recorded, but none that matches the pattern.
+    /// Throws a ``UserError`` if no recorded workload matches this pattern. Accepts any pattern if the records have no
+    /// workloads at all.
     func check(workload: String) throws {
         let pattern = GlobPattern(workload)
         try check("--workload \(workload)", "workload", workloads) { pattern.matches($0) }

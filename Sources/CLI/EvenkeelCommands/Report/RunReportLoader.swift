@@ -8,8 +8,10 @@ import Storage
 
 /// Builds the report of a run from its journal.
 enum RunReportLoader {
-    /// - Parameter file: the path of the journal. The data of `evenkeel watch` and of probes is stored next to the
-    ///   journal. If nil, the report omits that data.
+    /// Builds the report of a run from the events in its journal.
+    ///
+    /// - Parameter file: the path of the journal. The measurements of `evenkeel watch` and of availability probes are
+    ///   read from the same folder. If nil, the report omits those measurements.
     static func report(
         on record: RunRecord,
         _ plan: Plan,

@@ -19,8 +19,8 @@ struct AbortCommand: RunLifecycleCommand {
     @Flag(help: "Abort a run whose machine or pod is gone, using the copy of the run in the cluster.")
     var fromCluster = false
 
-    /// The name of an entry under `maintenance` in the settings. `evenkeel maintain` and `evenkeel agent` pass it when
-    /// they abort a waiting run, because the entry that started the run has changed.
+    /// The name of an entry under `maintenance` in the settings. Only `evenkeel maintain` and `evenkeel agent` pass
+    /// this option. They abort a waiting run if the entry that started the run has changed since.
     @Option(help: .hidden)
     var maintenance: String?
 

@@ -12,8 +12,10 @@ struct BackgroundServices {
     private let page: CachedAvailabilityMetrics
     private let board: DashboardServer?
 
+    /// Sets up the background services for a run.
+    ///
     /// - Parameter run: the ID of the run.
-    /// - Throws: if the settings or the listen address are wrong. Nothing has started in that case.
+    /// - Throws: if the settings or the listen address are wrong. No service has started in that case.
     init(_ launch: RunLauncher, run: String, at context: RunContext) async throws {
         let (settings, cluster, journal) = (launch.settings, context.cluster, context.journal.file)
         let path = HealthDatabase.path(beside: journal)
@@ -39,8 +41,8 @@ struct BackgroundServices {
             try await file.note(labels: cluster.labelsOfWorkloads)
             try file.close()
         }
-        // Open the socket of the metrics endpoint only after the settings were checked. Once the socket is open, a
-        // server must accept its connections.
+        // Open the socket of the metrics endpoint last, after the settings were checked. If a check failed later, the
+        // socket would be open without a server that accepts its connections.
         listener = try await server?.listen()
         board = launch.showsWebPage ? try await Self.board(run, journal, launch.state) : nil
         if let board { Console.printNote("evenkeel: see the run in a browser: \(board.link)") }

@@ -4,8 +4,10 @@ import Execution
 import NodeAccess
 import Support
 
-/// A command that starts, resumes or aborts a run. Its option groups are deliberately not nested. In a debug build,
-/// ArgumentParser validates a nested group once more for each enclosing group.
+/// A command that starts, resumes or aborts a run.
+///
+/// Its option groups are deliberately not nested, for speed. In a debug build, ArgumentParser validates a nested group
+/// once more for each enclosing group.
 protocol RunLifecycleCommand: AsyncParsableCommand, Sendable {
     var clusterOptions: ClusterOptions { get }
     var options: CommonRunOptions { get }

@@ -7,13 +7,15 @@ import Rollout
 import Storage
 import Support
 
-/// Checks how fast the error budgets of SLOs are being spent, for gates (conditions that a run waits for). Uses the
-/// data that runs and `evenkeel watch` have recorded so far.
+/// Checks how fast the error budgets of SLOs are being spent. A run can be configured to wait while this burn rate is
+/// too high. Uses the data that runs and `evenkeel watch` have recorded so far.
 struct ErrorBudgetChecker: BurnRateChecker {
     private let objectives: [SLOSettings]
     private let file: String
     private let time: any WallClock
 
+    /// Creates the burn rate check for these availability objectives (SLOs).
+    ///
     /// - Parameter file: the path of the cluster's journal.
     init(objectives: [SLOSettings], file: String, time: some WallClock) {
         (self.objectives, self.file, self.time) = (objectives, file, time)

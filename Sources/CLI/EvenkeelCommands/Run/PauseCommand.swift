@@ -33,8 +33,8 @@ struct PauseCommand: AsyncParsableCommand {
     @Flag(help: "Return once the run has halted.")
     var wait = false
 
-    /// Who has asked for the pause. If a signed remote order asked for it, `evenkeel agent` passes the name of that
-    /// order.
+    /// The name to record as the requester of the pause. `evenkeel agent` passes the name of the order (a signed
+    /// instruction from a remote user) that asked for the pause.
     @Option(help: .hidden)
     var by: String?
 
@@ -62,8 +62,8 @@ struct PauseCommand: AsyncParsableCommand {
         }
     }
 
-    /// Pauses a run that has already stopped and that no process is executing. Without the pause, `evenkeel maintain`
-    /// or `evenkeel agent` would resume the run.
+    /// Marks a stopped run as paused by the user, although no process is executing the run. Without this mark,
+    /// `evenkeel maintain` or `evenkeel agent` would resume the run automatically.
     private func pauseWaitingRun(in file: String, _ files: MaintenanceStateFiles) async throws {
         let last = try await RunHistory.last(in: file)?.summary
         guard let last, case .stopped = last.state, try files.readRecord() != nil else {

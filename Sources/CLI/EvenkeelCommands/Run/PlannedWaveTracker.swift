@@ -2,9 +2,11 @@ import Planning
 import Rollout
 import Synchronization
 
-/// Tracks which waves of the plan have started and ended. With `policy.pace: eager`, each node starts as soon as that
-/// is safe, so the run internally has one long wave. Users still expect start and end events for the waves that the
-/// plan shows.
+/// Tracks which waves of the plan have started and ended.
+///
+/// With the setting `policy.pace: eager`, a node does not wait for its wave: its maintenance starts as soon as that is
+/// safe. The run then treats all nodes as one long wave. Users still expect start and end events for the waves of the
+/// plan, so this class creates those events.
 final class PlannedWaveTracker: Sendable {
     fileprivate struct State {
         var open: [(number: Int, nodes: Set<String>, hasStarted: Bool)]
@@ -14,14 +16,17 @@ final class PlannedWaveTracker: Sendable {
 
     private let state: Mutex<State>
 
-    /// - Parameter past: the earlier events of the run.
+    /// Creates the tracker for the plan's waves.
+    ///
+    /// - Parameter past: the events that the run has recorded so far. They show which waves have already started or
+    ///   ended.
     init(_ waves: [Wave], after past: [RecordedEvent] = []) {
         state = Mutex(State(open: waves.map { ($0.number, Set($0.nodes), false) }))
         for entry in past { _ = translate(entry.event) }
     }
 
-    /// - Returns: the events to show to users in place of this one. The run's internal wave events are dropped. An
-    ///   event is added for each wave of the plan that starts or ends now.
+    /// Converts one event of the run into the events to show to users. Drops the run's own wave events, which may not
+    /// match the waves of the plan. Adds an event for each wave of the plan that starts or ends now.
     func translate(_ event: RunEvent) -> [RunEvent] {
         state.withLock { state in
             switch event {

@@ -31,6 +31,8 @@ extension PlaybookWithInputs {
 
     typealias SecretProvider = (PlaybookInput) throws -> String
 
+    /// Determines the value of each playbook input, from the plan and from the user's options.
+    ///
     /// - Parameters:
     ///   - abortsRun: true if the run is being aborted, so that only the playbook's undo scripts may run.
     ///   - ask: asks the user for a secret; nil if the user cannot be asked.
@@ -47,8 +49,8 @@ extension PlaybookWithInputs {
         }
         let missing = playbook.inputs.filter { $0.secret && values[$0.name] == nil }
         if abortsRun, !playbook.distinctSteps.contains(where: { $0.undo != nil }) {
-            // The playbook has no undo scripts, so an abort runs no script. Use empty values, so that a user without
-            // the secrets can still abort the run.
+            // The run is being aborted, and the playbook has no undo scripts, so no script will need the secrets. Use
+            // empty values, so that a user without the secrets can still abort the run.
             for input in missing { values[input.name] = "" }
         } else {
             values.merge(try Self.values(of: missing, keptIn: inputs.secrets, ask: ask)) { $1 }

@@ -11,13 +11,15 @@ struct PoweredOffNode {
     let proof: String?
     let control: PoweredOffNodeCleaner
 
+    /// Checks that the machine of the node to replace is powered off, and prepares the removal of its pods. Changes
+    /// nothing in the cluster.
+    ///
     /// - Parameters:
-    ///   - events: the run's events. If they record that the machine is off, no new evidence is needed, unless the node
-    ///     has reported to the cluster since.
+    ///   - events: the run's events so far. If they already record that the machine is off, no new evidence is needed.
+    ///     New evidence is needed if the node has reported to the cluster since.
     ///   - claim: the user's evidence that the machine is off; nil if the run is being aborted.
     /// - Returns: nil if no machine is declared powered off.
-    /// - Throws: `CommandError` if the machine is not proven off, or the node cannot be drained. Nothing has changed in
-    ///   that case.
+    /// - Throws: `CommandError` if the machine is not proven to be off, or the node cannot be drained.
     init?(
         of plan: Plan,
         after events: [RecordedEvent],

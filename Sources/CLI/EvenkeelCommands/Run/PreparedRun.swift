@@ -15,14 +15,15 @@ struct PreparedRun {
     let playbook: Playbook
     let machines: SSHAccessForPlan
     let spec: RunSpec
-    /// The replaced node, if its machine is powered off.
+    /// The node that the plan replaces, if its machine is powered off. Otherwise nil.
     let poweredOffNode: PoweredOffNode?
     private let inputs: [String: String]
     private let conditions: RunStartSettings
     private let gates: [HealthGateSettings]
     /// The nodes whose maintenance has started or is complete.
     let startedNodes: Set<String>
-    /// The nodes that have passed their checks and preparations, or need no maintenance.
+    /// The nodes that have completed the playbook's checks and preparation steps, which run before the cordon. Also the
+    /// nodes that need no maintenance.
     let prepared: Set<String>
     /// The files that the run has uploaded to nodes so far.
     let uploads: UploadedFileTracker
@@ -31,8 +32,8 @@ struct PreparedRun {
 
     init(_ choice: SelectedRun, at context: RunContext, _ launch: RunLauncher) async throws {
         let plan = choice.plan
-        // A rollback ignores the gates (health checks from the settings that must pass before a run continues). The
-        // faulty new version may be the reason why such a check fails.
+        // A rollback ignores the gates (health checks from the settings that must pass before a run continues). Such a
+        // check may fail because of the faulty new version, and must not block the removal of that version.
         let hasGates = plan.request.trialPhase?.kind != .back
         gates = hasGates ? launch.settings.gates : []
         let work = try PlaybookWithInputs(plan, launch.inputs, abortsRun: launch.action.abortsRuns)
@@ -78,9 +79,9 @@ struct PreparedRun {
         playbook = work.playbook
     }
 
-    /// Returns the rules for the run. A resumed run keeps the conditions that it was started with, such as its
-    /// maintenance windows. They are read from the journal. Older Evenkeel releases saved the windows in a file next to
-    /// the journal instead.
+    /// Returns the settings that control how the run is executed. A resumed run keeps the conditions that it was
+    /// started with, such as its maintenance windows. These conditions are read from the journal. For a run of an older
+    /// Evenkeel release, the windows are read from a file next to the journal.
     private static func rules(
         of launch: RunLauncher,
         for choice: SelectedRun,

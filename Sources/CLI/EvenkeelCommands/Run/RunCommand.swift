@@ -87,8 +87,8 @@ struct RunCommand: RunLifecycleCommand {
         )
     }
 
-    /// Throws if the plan of a trial upgrade (`--trial`) omits a control-plane node. All API servers must take part, so
-    /// that they behave alike.
+    /// Throws if the plan omits a control-plane node in a trial upgrade (`--trial`, a control-plane upgrade that can be
+    /// rolled back). All API servers must be upgraded, so that they behave alike.
     private func requireWholeControlPlane(_ trial: Plan) throws {
         guard let missing = trial.missingServer else { return }
         throw CommandError(

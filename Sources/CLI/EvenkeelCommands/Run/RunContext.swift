@@ -16,7 +16,8 @@ struct RunContext {
     /// Where the run's journal is stored, as the user specified it.
     private let location: JournalLocation
 
-    /// The holder name for Evenkeel's Lease. It identifies the user, this computer and the journal.
+    /// The holder name for Evenkeel's Lease (its lock on the cluster). The name identifies the user, this computer and
+    /// the journal.
     var holder: String { CurrentUser.holder(journal: journal.file) }
 
     var maintenanceFiles: MaintenanceStateFiles {
@@ -40,8 +41,8 @@ struct RunContext {
         (self.backend, self.name, location) = (backend, name.name, JournalLocation(state: launch.state))
     }
 
-    /// Checks by the node UIDs that the plan was made for this cluster. A mismatch is accepted if a run of the plan has
-    /// already started: its playbook may have reinstalled nodes, which changes their UIDs.
+    /// Checks that the plan was made for this cluster, by comparing the node UIDs. Different UIDs are accepted if a run
+    /// of the plan has already started. That run's playbook may have reinstalled nodes, which changes their UIDs.
     private static func requireOwnNodes(_ source: LoadedPlan, in cluster: Cluster, record file: String) async throws {
         do { try source.plan.requireOwnNodes(in: cluster) } catch {
             let last = await tryOrLog { try await SQLiteJournal.openForReading(path: file).lastRun() }

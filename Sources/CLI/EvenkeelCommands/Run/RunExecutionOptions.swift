@@ -28,7 +28,7 @@ struct RunExecutionOptions: ParsableArguments {
     @Option(help: .hidden)
     var maintenance: String?
 
-    /// The serial number of the signed order that defines this scheduled maintenance for `evenkeel agent`.
+    /// The serial number of the order (a signed instruction for `evenkeel agent`) that has scheduled this run.
     @Option(help: .hidden)
     var order: Int?
 
@@ -39,7 +39,7 @@ struct RunExecutionOptions: ParsableArguments {
 }
 
 extension RunExecutionOptions {
-    /// Returns the run's rules from the settings, overridden by the options.
+    /// Returns the settings that control how the run is executed, overridden by the command-line options.
     func rules(over settings: Settings, from now: Instant) throws -> RunExecutionSettings {
         let policy = try policy(over: settings.policy)
         let optionWindows = try windows.map { text in

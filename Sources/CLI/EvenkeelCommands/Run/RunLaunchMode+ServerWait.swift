@@ -5,18 +5,19 @@ import Storage
 import Support
 
 extension RunLaunchMode {
-    /// Returns an object that lets the command wait for an unreachable API server, if the command continues a run from
-    /// a local journal. Reads only local files, because the cluster may be down.
+    /// Returns an object with which the command waits until an unreachable API server is back. The command waits only
+    /// if it continues a run that is recorded on this computer. Only local files are read to find that run, because the
+    /// cluster may be down.
     ///
-    /// Nil if there is no such run. The command then should not wait, because a connection error more likely means a
+    /// Returns nil if there is no such run. Waiting would then not help, because a connection error more likely means a
     /// wrong address.
     ///
     /// - Parameters:
     ///   - state: the folder from `--state-dir`.
-    ///   - cluster: the cluster's name; nil if it can only be read from the cluster.
+    ///   - cluster: the cluster's name; nil if the name can only be read from the cluster.
     func serverWait(state: String?, cluster: String?) async -> APIServerWaiter? {
         for file in StateFolder.journals(state: state) {
-            // A journal that cannot be read is reported later, when the run opens it.
+            // Ignore an unreadable journal here. The error is reported later, when the run opens the journal.
             guard let history = await tryOrLog({ try await Self.lastRun(in: file) }), history.isStopped else {
                 continue
             }

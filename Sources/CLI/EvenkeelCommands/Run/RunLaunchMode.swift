@@ -14,8 +14,8 @@ enum RunLaunchMode: Sendable {
     /// Abort a run using the copy of its state that is stored in the cluster, instead of a local journal.
     case abortFromCluster(RunTakeoverApproval)
 
-    /// The user's approval of the playbook of a run that is loaded from the cluster. Nil if the run is not loaded from
-    /// the cluster.
+    /// The user's permission to execute the playbook, if the run is loaded from its copy in the cluster and not from a
+    /// local journal. Nil for all other actions.
     var approval: RunTakeoverApproval? {
         switch self {
         case .takeOver(let approval), .abortFromCluster(let approval): approval

@@ -25,7 +25,7 @@ struct RunLauncher: Sendable {
     /// The path of the settings file, as the user gave it.
     var config: String?
     var inputs = PlaybookInputOptions()
-    /// The user's evidence that the machine of a node to replace is powered off. Nil if the run is being aborted.
+    /// The user's evidence that the node which the plan replaces is powered off. Nil if the run is being aborted.
     var powerOffProof: PowerOffProof?
     /// The address on which the run's metrics are served as OpenMetrics.
     var metrics: String?
@@ -39,6 +39,8 @@ struct RunLauncher: Sendable {
     var verbosity = Verbosity.normal
     var output = OutputFormat.text
 
+    /// Creates the launcher, without starting the run.
+    ///
     /// - Parameters:
     ///   - sudoPassword: nil if sudo needs no password.
     ///   - rules: the settings for how the run executes its plan.
@@ -76,15 +78,18 @@ struct RunLauncher: Sendable {
         try await RunResultPrinter(choice, context, self).printResult(conclusion, of: executor)
     }
 
-    /// Handles a request left by `evenkeel pause`. If a user starts or resumes the run, the request is cleared. If
-    /// unattended maintenance starts the run, this throws while the request exists.
+    /// Handles a pause request that `evenkeel pause` has stored earlier. If a user is starting or resuming the run,
+    /// deletes the request. If unattended maintenance is starting the run, throws, because only a user may end the
+    /// pause.
     private func takePauseRequest(at context: RunContext) throws {
         guard rules.conditions.maintenance != nil else { return try context.maintenanceFiles.clearPauseRequest() }
         if let who = context.maintenanceFiles.pauseRequest { throw UserError("the maintenance was paused by \(who)") }
     }
 
-    /// - Throws: if another process holds the journal's lock. Before throwing, prints what the run in that process is
-    ///   doing, and how to stop it.
+    /// Acquires the lock on the journal, so that only one process executes a run.
+    ///
+    /// - Throws: if another process holds the lock. Before throwing, prints which playbook steps that process is
+    ///   waiting for, and how to end them.
     private func lock(_ journal: String) throws -> RunLock {
         do { return try RunLock(journal: journal) } catch let error as UserError {
             let status = RunLock.process(journal: journal).flatMap { RunStatusFile.read(beside: journal, of: $0) }
@@ -171,7 +176,7 @@ struct RunLauncher: Sendable {
         }
     }
 
-    /// Returns the result of an ended or halted run, for the hooks.
+    /// Returns the result of an ended or halted run, to send it to the user's hooks (webhooks or commands).
     private func ending(of run: PreparedRun, at context: RunContext, isOver: Bool) async -> HookRunner.RunResult? {
         let report = await tryOrLog {
             try await RunReportLoader.report(
@@ -217,8 +222,8 @@ struct RunLauncher: Sendable {
         BackgroundProcess.detach(logTo: log)
     }
 
-    /// Creates the image pre-puller. It has its own SSH connections, so that a slow pull delays no playbook step. Nil
-    /// if there is nothing to pull.
+    /// Creates the object that pulls container images onto nodes ahead of time. It has its own SSH connections, so that
+    /// a slow pull delays no playbook step. Nil if there is nothing to pull.
     private func imagePulls(
         for run: PreparedRun,
         at context: RunContext,
@@ -336,15 +341,16 @@ struct RunLauncher: Sendable {
 
     /// Returns the user who has taken this run over, to continue it on another computer. Nil if there was no takeover.
     private func newHolder(in run: PreparedRun, at context: RunContext, after error: any Error) async -> String? {
-        // Do not send more requests to an unreachable API.
+        // If the API server is unreachable, do not ask it who has taken the run over.
         if case ClusterAPIError.unreachable = error { return nil }
         let lock = await tryOrLog { try await context.backend.lock() }
         var stored = await tryOrLog { try await context.backend.store?.loadRunState() }
         if let kept = stored.flatMap({ stored in tryOrLog { try SharedRunState(text: stored.text) } }),
             await tryOrLog({ try await kept.isLatest(in: context.journal) }) == true
         {
-            // The run state in the cluster was written from this journal, so it is no sign of a takeover. It may still
-            // name a different holder, because the holder name changes when the state folder is moved.
+            // The copy of the run state in the cluster was written from this computer's journal. So no other computer
+            // has taken the run over, and the copy is ignored. The copy may still name a different lock holder, because
+            // the holder name changes when the state folder is moved.
             stored = nil
         }
         let holder = "\(run.run.id) \(context.holder)"

@@ -1,6 +1,7 @@
 import ArgumentParser
 
-/// Command-line options for following a run: the metrics endpoint, the dashboard, and running in the background.
+/// Command-line options for monitoring a run: the metrics endpoint, the web dashboard, and whether the run continues in
+/// the background.
 struct RunMonitoringOptions: ParsableArguments {
     @Option(
         name: .customLong("metrics-listen"),

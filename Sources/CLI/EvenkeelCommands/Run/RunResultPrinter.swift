@@ -66,7 +66,8 @@ struct RunResultPrinter {
     }
 
     /// After an abort, warns that `evenkeel maintain` will use the same playbook again in its next maintenance window.
-    /// A halted run blocks new runs, but an aborted run does not, even if the playbook caused harm.
+    /// The user may not expect this if the playbook has caused harm. Only a halted run prevents new runs; an aborted
+    /// run does not.
     private func warnOfNextWindow() {
         func name(_ file: String) -> String { URL(filePath: file).deletingPathExtension().lastPathComponent }
         guard launch.rules.conditions.maintenance == nil, let playbook = choice.plan.playbook.map({ name($0.file) })
@@ -82,8 +83,8 @@ struct RunResultPrinter {
         }
     }
 
-    /// Returns those of the given nodes that are still cordoned in the cluster. If a user has uncordoned a node
-    /// manually, prints why the run had left that node cordoned.
+    /// Takes the nodes that the run has left cordoned, and returns those that are still cordoned in the cluster. For
+    /// each node that a user has uncordoned by hand, prints why the run had left it cordoned.
     private func stillCordoned(_ left: [(node: String, reason: String)]) async -> [(node: String, reason: String)] {
         var cordoned: [(node: String, reason: String)] = []
         for (node, reason) in left {

@@ -9,9 +9,11 @@ import UnixSignals
 /// Handles signals during a run. The first Ctrl-C, SIGTERM or loss of the terminal halts the run safely, and a second
 /// Ctrl-C halts it sooner.
 ///
-/// `evenkeel maintain` and `evenkeel agent` stop their run with SIGUSR1. So the journal can show whether one of them or
-/// a user stopped the run.
+/// `evenkeel maintain` and `evenkeel agent` use a different signal, SIGUSR1, to stop a run that they have started. So
+/// the journal can show whether a user or one of these commands stopped the run.
 enum RunSignalHandler {
+    /// Executes the run, and halts it safely if a termination signal arrives.
+    ///
     /// - Parameters:
     ///   - commands: the commands to suggest to the user.
     ///   - serverWait: waits for an unreachable API server. A signal interrupts the waiting, because the run could not
@@ -79,8 +81,9 @@ enum RunSignalHandler {
         for await signal in signals {
             defer { stage += 1 }
             let who = files?.pauseRequest
-            // Record who asked the run to stop, but not for a SIGINT that follows an earlier signal. Unattended
-            // maintenance also sends such a SIGINT when the run takes too long to stop.
+            // Record who asked the run to stop. Skip this for a SIGINT that follows an earlier signal, because such a
+            // SIGINT may not come from a user. Unattended maintenance also sends one when the run takes too long to
+            // stop.
             if who != nil || signal != .sigint || stage == 0 {
                 executor.recordStopRequest(by: who != nil ? .person : signal == .sigusr1 ? .service : .signal, who: who)
             }

@@ -2,16 +2,20 @@ import Config
 import Planning
 import Support
 
-/// The user's approval of a playbook that is loaded from the run state stored in the cluster, during a takeover.
-/// Without an approval, any user who can write that state could run scripts on the nodes.
+/// The user's permission to execute a playbook that is loaded from the cluster. This happens when the user continues a
+/// run that another computer has started. Without this check, any user who can edit the run's state in the cluster
+/// could run scripts on the nodes.
 struct RunTakeoverApproval: Sendable {
     private let digest: String?
 
-    /// - Parameter digest: the digest that the playbook must have. If nil, the user is asked, provided there is a
-    ///   terminal.
+    /// Creates the approval.
+    ///
+    /// - Parameter digest: the SHA-256 digest of the playbook that the user approves. If nil, the user is asked on the
+    ///   terminal, provided there is one.
     init(digest: String?) { self.digest = digest }
 
-    /// - Throws: if the playbook has a different digest, or the user declines.
+    /// Checks that the user approves this playbook. Throws if the playbook's digest differs from the approved digest,
+    /// or if the user declines at the prompt.
     func require(_ playbook: EmbeddedPlaybook) throws {
         if let digest {
             if digest.lowercased() == playbook.digest { return }

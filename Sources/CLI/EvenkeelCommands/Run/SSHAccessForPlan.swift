@@ -11,12 +11,15 @@ import Support
 struct SSHAccessForPlan: Sendable {
     let jobs: NodePlaybookTasks
     let requires: PlaybookRequirements
-    /// The SSH options. If the playbook runs nothing on any machine, no keys or known hosts are needed.
+    /// The options for SSH connections to the nodes. If the playbook runs nothing on any node, the options need no keys
+    /// or known hosts.
     var options: SSHNodeShell.Options
 
     /// The maximum number of concurrent logins.
     private static let maxConcurrentLogins = 32
 
+    /// Determines the playbook steps and the SSH address for each node of the plan.
+    ///
     /// - Parameters:
     ///   - offNode: a node whose machine is powered off. No playbook steps run on this node.
     ///   - skipsMissing: if true, nodes that are no longer in the cluster are left out. Otherwise such a node is an
@@ -94,7 +97,8 @@ struct SSHAccessForPlan: Sendable {
         }
     }
 
-    /// - Returns: nil if the login and sudo work.
+    /// Tests the SSH login on one node, and also sudo if the playbook needs root. Returns the reason of the failure, or
+    /// nil if the test succeeds.
     private static func loginFailure(of job: NodePlaybookTask, through shell: SSHNodeShell) async throws -> String? {
         do {
             try await shell.checkConnection(job.target)

@@ -7,11 +7,13 @@ import Support
 struct SavedRunOptions: Codable, Hashable, Sendable {
     /// The working folder, against which relative paths are resolved.
     var folder: String
-    /// The options that `resume` and `abort` take.
+    /// The command-line options to repeat for both `evenkeel resume` and `evenkeel abort`.
     var options: [String]
-    /// The options that only `resume` takes.
+    /// The command-line options that control how the run is executed. They are repeated for `evenkeel resume`, but not
+    /// for `evenkeel abort`.
     var rules: [String]
-    /// The options that select the cluster, the settings and the state folder. Nil if an older release wrote the file.
+    /// The options that select the cluster, the settings and the state folder. Nil if an older Evenkeel release has
+    /// saved the options.
     var clusterOptions: [String]?
 
     private static let name = "origin.json"
@@ -22,8 +24,10 @@ struct SavedRunOptions: Codable, Hashable, Sendable {
         (self.options, self.rules, self.clusterOptions) = (options, rules, clusterOptions)
     }
 
+    /// Reads the saved options from the folder of the run's journal. Returns nil if an older Evenkeel release started
+    /// the run, and did not save its options.
+    ///
     /// - Parameter journal: the path of the run's journal.
-    /// - Returns: nil if the run is from a release that did not save its options.
     static func read(beside journal: String) -> SavedRunOptions? {
         let data = FileManager.default.contents(atPath: StateFolder.folder(of: journal) + "/" + name)
         return data.flatMap { data in tryOrLog { try JSONDecoder().decode(SavedRunOptions.self, from: data) } }
@@ -49,8 +53,11 @@ struct SuggestedCommands: Hashable, Sendable {
     private let origin: SavedRunOptions?
     private let folder: String
 
+    /// Creates the builder of suggested commands.
+    ///
     /// - Parameters:
     ///   - locationOptions: the options with which the current command found the run.
+    ///   - origin: the options with which the run was started.
     ///   - folder: the working folder.
     init(locationOptions: [String] = [], origin: SavedRunOptions? = nil, folder: String = "") {
         (self.locationOptions, self.origin, self.folder) = (locationOptions, origin, folder)

@@ -24,8 +24,8 @@ struct SkipNodeRequest: Codable, Hashable, Sendable {
         return "\(StateFolder.folder(of: journal))/\(name)"
     }
 
-    /// Passes new skip requests to `take` until the task is cancelled. Requests that were meant for an earlier process
-    /// of the run are dropped.
+    /// Polls for new requests to skip a node, and passes each to `take`, until the task is cancelled. Requests that
+    /// already exist at the start are dropped, because they were meant for an earlier process.
     static func follow(
         beside journal: String,
         time: any WallClock,

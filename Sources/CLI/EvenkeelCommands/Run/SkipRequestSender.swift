@@ -12,6 +12,8 @@ struct SkipRequestSender {
 
     init(_ location: JournalLocation) { self.location = location }
 
+    /// Asks the active run to skip the node.
+    ///
     /// - Returns: a message that says what happens to the node.
     /// - Throws: `CommandError` if no run is active, or if the node is already done or not in the plan.
     func skip(_ node: String) async throws -> String {

@@ -1,21 +1,24 @@
 import Rollout
 
-/// Tracks the files that a run has uploaded to nodes. The plan does not contain the files, so a user may edit one
-/// mid-run, and nodes would get different versions.
+/// Tracks the files that a run has uploaded to nodes, to detect if a file changes during the run. The plan does not
+/// contain the files. So if a user edits a file during the run, nodes get different versions of it.
 struct UploadedFileTracker: Sendable {
-    /// The maximum number of recorded files. The run's record is also stored in the cluster, where space is limited.
+    /// The maximum number of uploaded files whose digests are stored in the run's record. A copy of that record is
+    /// stored in the cluster, where space is limited.
     private static let maxFiles = 100
 
     /// The digest of the last uploaded version of each file, by path.
     private var digests: [String: String] = [:]
 
-    /// The indices of the completed upload steps, for each node that is still cordoned. A resumed run does not repeat
-    /// these steps, so such a node keeps the old file.
+    /// For each node that is still cordoned: the indices of its completed upload steps. A resumed run does not repeat
+    /// these steps. So if a file has changed in the meantime, such a node keeps the old version.
     private var done: [String: Set<Int>] = [:]
 
+    /// Finds out from the run's events which files have been uploaded so far.
+    ///
     /// - Parameters:
     ///   - events: the events of the run so far.
-    ///   - steps: the indices of the steps that upload files, by node.
+    ///   - steps: the indices of the playbook steps that upload files, by node.
     init(_ events: [RunEvent], steps: [String: Set<Int>] = [:]) {
         for event in events {
             switch event {

@@ -8,8 +8,8 @@ extension OutputFormat: ExpressibleByArgument {}
 /// Command-line options for the settings file, the cluster's API and SSH access to the nodes. Missing SSH options come
 /// from the settings, then from the user's SSH configuration.
 ///
-/// The options are deliberately not split into nested groups. In a debug build, ArgumentParser validates a nested group
-/// once more for each enclosing group.
+/// The options are deliberately not split into nested groups, for speed. In a debug build, ArgumentParser validates a
+/// nested group once more for each enclosing group.
 struct ClusterOptions: ParsableArguments {
     @Option(
         help: "The settings file; by default evenkeel.yaml in the working folder, if it exists.",

@@ -25,7 +25,8 @@ enum CommandErrorHandler {
         }
     }
 
-    /// Errors that a user can cause have a description, or come from the operating system. Any other error is a bug.
+    /// Returns the message to print for an error. An error that has its own description, or comes from the operating
+    /// system, is printed as it is. Any other error is unexpected, so the message asks the user to report a bug.
     static func message(for error: any Error) -> String {
         let isFromSystem = error is CocoaError || error is POSIXError
         let isFromCoding = error is DecodingError || error is EncodingError

@@ -8,14 +8,14 @@ import Support
 
 /// Loads the availability objectives (SLOs) of the workloads.
 extension JournalLocation {
-    /// Returns every objective, with the workloads that it applies to.
+    /// Returns every availability objective (SLO), with the workloads that it applies to.
     func objectives(of settings: Settings) async throws -> [WorkloadSLO] {
         let labels = try await observations()?.labels() ?? [:]
         return settings.objectives.map { WorkloadSLO($0, labels: labels) }
     }
 
-    /// Loads the settings file. If the user named no file and `evenkeel.yaml` has no availability objectives, uses the
-    /// objectives that runs and `evenkeel watch` have recorded.
+    /// Loads the settings file. If the user named no file, `evenkeel.yaml` is used. If that default file has no
+    /// availability objectives (SLOs), uses the objectives that earlier runs and `evenkeel watch` have recorded.
     func settings() async throws -> Settings {
         let path = config ?? "evenkeel.yaml"
         let data = try UserInputFile.contents(of: path)
@@ -38,7 +38,10 @@ extension JournalLocation {
 }
 
 extension WorkloadSLO {
-    /// - Parameter labels: the labels that the pods of each workload have in common.
+    /// Creates an availability objective (SLO) from its entry in the settings.
+    ///
+    /// - Parameter labels: the labels that the pods of each workload have in common. They decide which workloads the
+    ///   objective selects.
     init(_ settings: SLOSettings, labels: [WorkloadID: Labels]) {
         self.init(
             name: settings.name,

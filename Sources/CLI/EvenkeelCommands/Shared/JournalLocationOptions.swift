@@ -1,6 +1,7 @@
 import ArgumentParser
 
-/// Command-line options that locate the run journal on this machine, for read-only commands.
+/// Command-line options that locate the journal of runs on the computer that runs Evenkeel. Used by commands that only
+/// read the journal.
 struct JournalLocationOptions: ParsableArguments {
     @Option(
         name: .customLong("state-dir"),

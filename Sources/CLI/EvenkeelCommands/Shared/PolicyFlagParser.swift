@@ -2,7 +2,7 @@ import ArgumentParser
 import Config
 import Support
 
-/// Selects which policy flags a `TableDrivenPolicyFlags` contains. Different commands accept different flags.
+/// Selects which policy flags a `PolicyFlagParser` contains. Different commands accept different flags.
 protocol PolicyFlagSet: Sendable {
     static var commands: PolicyOption.SupportedCommand { get }
 }
@@ -11,10 +11,11 @@ enum PlanCommandFlagSet: PolicyFlagSet { static let commands = PolicyOption.Supp
 enum DrainCommandFlagSet: PolicyFlagSet { static let commands = PolicyOption.SupportedCommand.drain }
 enum RunCommandFlagSet: PolicyFlagSet { static let commands = PolicyOption.SupportedCommand.run }
 
-/// The flags that `PolicyOption.table` defines for a command, and the values that the user typed.
+/// The policy flags of a command, and the values that the user typed. The flags are defined in `PolicyOption.table`,
+/// instead of by one Swift property for each flag.
 ///
-/// ArgumentParser normally finds options by reflection (`Mirror`), and sets their values through `Decodable`. This type
-/// implements the mirror and the decoding from the table, so it needs no property for each option.
+/// ArgumentParser normally finds such properties by reflection (`Mirror`), and sets their values through `Decodable`.
+/// So this type implements the mirror and the decoding itself, from the table.
 struct PolicyFlagParser<Scope: PolicyFlagSet>: ParsableArguments, CustomReflectable {
     private struct Key: CodingKey {
         var stringValue: String

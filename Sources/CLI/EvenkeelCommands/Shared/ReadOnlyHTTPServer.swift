@@ -49,8 +49,9 @@ struct ReadOnlyHTTPServer: Sendable {
         }
     }
 
-    /// Wraps the channel in async streams. This is done only when the connection is served. So a connection that
-    /// arrives during shutdown, and is never served, leaves no streams that must be closed.
+    /// Wraps the channel of a connection in async streams. Call this only when the connection is really served, because
+    /// the streams must be closed afterwards. A connection that arrives during shutdown is never served, so nothing
+    /// would close its streams.
     private static func open(_ channel: any Channel) async throws -> NIOAsyncChannel<ByteBuffer, ByteBuffer> {
         try await channel.eventLoop.submit {
             try channel.syncOptions?.setOption(.autoRead, value: true)

@@ -2,7 +2,8 @@ import Config
 import NodeAccess
 
 extension SSHAccessResolver {
-    /// Creates the SSH access from the options, then from the settings. Key passphrases are requested on the terminal.
+    /// Determines how to reach the nodes over SSH. Command-line options take precedence over the settings. If a key
+    /// needs a passphrase, the user is asked on the terminal.
     init(_ settings: Settings, _ clusterOptions: ClusterOptions) throws {
         var flags = SSHAccessFlags()
         (flags.user, flags.port, flags.identity) = (clusterOptions.user, clusterOptions.port, clusterOptions.identity)

@@ -20,6 +20,8 @@ struct SudoOptions: ParsableArguments {
         }
     }
 
+    /// Returns the sudo password, from a prompt or from a file. Nil if no password is configured.
+    ///
     /// - Parameter file: the password file from the settings, used if no option is given.
     func password(orFrom file: String?) throws -> String? {
         if askSudoPassword {

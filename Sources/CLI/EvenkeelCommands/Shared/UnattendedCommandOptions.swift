@@ -27,7 +27,9 @@ struct UnattendedCommandOptions: ParsableArguments {
         StateFolder.folder(of: try StateFolder.file(state: state, cluster: cluster))
     }
 
-    /// - Parameter arguments: the arguments with which the program restarts after a self-update.
+    /// Returns the object with which `maintain` and `agent` start other Evenkeel commands as subprocesses.
+    ///
+    /// - Parameter arguments: the arguments with which Evenkeel restarts after it has updated itself.
     func program(
         on cluster: ClusterIdentity,
         at clusterOptions: ClusterOptions,

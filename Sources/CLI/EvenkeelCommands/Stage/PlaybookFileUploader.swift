@@ -11,8 +11,10 @@ struct PlaybookFileUploader: Sendable {
     private let plan: Plan
     private let work: PlaybookWithInputs
 
-    /// - Throws: ``UserError`` if a file cannot be uploaded ahead of the run, for example because its path contains the
-    ///   run's ID.
+    /// Prepares the upload of the files that the plan's playbook needs.
+    ///
+    /// - Throws: ``UserError`` if a file cannot be uploaded before the run starts, for example because its path
+    ///   contains the run's ID.
     init(of plan: Plan, _ inputs: PlaybookInputOptions) throws {
         self.plan = plan
         work = try PlaybookWithInputs(plan, inputs)

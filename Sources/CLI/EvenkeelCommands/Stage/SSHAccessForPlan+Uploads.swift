@@ -31,7 +31,7 @@ extension SSHAccessForPlan {
     /// Uploads the files to the nodes, `parallel` nodes at a time. Returns the results sorted by node name.
     ///
     /// - Parameter withPreparations: if true, also uploads the files of the playbook's preparation steps, which run
-    ///   before the cordon. A run does not need this option: it uploads such a file when the step needs the file.
+    ///   before the cordon. During a run this is not needed, because each preparation step uploads its own files.
     func stage(
         through shell: SSHNodeShell,
         parallel: Int,

@@ -13,7 +13,8 @@ struct LiveStatusDisplay {
             return
         }
         var screen = screen
-        // Disable colors, because escape sequences would be counted as columns.
+        // Disable colors. Their escape sequences would be counted as visible characters when the width of a line is
+        // measured.
         screen.style.usesColor = false
         screen.style.height = size.rows
         let lines = screen.lines.prefix(max(1, size.rows - 1))

@@ -37,6 +37,8 @@ struct RunHistory: Sendable {
     /// The live status that the process executing the run has written. Nil if that process has not written one yet.
     private(set) var status: RunStatus?
 
+    /// Reads the events of one run from the journal, and the live status if a process is executing the run.
+    ///
     /// - Parameter isLast: true for the last run of the journal. Only that run can be active.
     static func read(_ record: RunRecord, from journal: SQLiteJournal, isLast: Bool) async throws -> RunHistory {
         var history = RunHistory(record, try LoadedPlan(of: record).plan)
@@ -66,7 +68,7 @@ struct RunHistory: Sendable {
         status = process.flatMap { RunStatusFile.read(beside: journal, of: $0) }
     }
 
-    /// Applies events that were recorded since the last read.
+    /// Updates the history with the events that the run has recorded since the journal was last read.
     mutating func add(_ entries: [RecordedEvent]) {
         events += entries
         for entry in entries { stateMachine.apply(entry.event, at: entry.at) }
@@ -85,7 +87,8 @@ struct RunHistory: Sendable {
     /// True if the run has stopped before its end, and a user has to resume it.
     var isStopped: Bool { [.paused, .halted, .crashed].contains(state) && !awaitsWindow }
 
-    /// The facts that decide whether `evenkeel maintain` resumes the run.
+    /// The facts about the run from which `evenkeel maintain` decides whether to resume it, such as why the run has
+    /// stopped.
     var summary: RunSummary { RunSummary(id: record.id, events, stateMachine, isRunning: process != nil) }
 
     /// True if the run is paused until the next maintenance window. The run's process has exited, and `evenkeel
@@ -137,7 +140,7 @@ struct RunHistory: Sendable {
         }
     }
 
-    /// True if the run was interrupted after its last resume, and no node has failed since.
+    /// True if the run was interrupted since it was last resumed, and no node has failed after that interruption.
     private var wasInterrupted: Bool {
         for entry in events.reversed() {
             switch entry.event {

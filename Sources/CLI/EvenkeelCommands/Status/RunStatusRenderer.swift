@@ -14,6 +14,8 @@ struct RunStatusRenderer {
     /// The run's progress when the current process began to execute it.
     var start: RunStatus.SessionStart?
 
+    /// Creates the renderer for the status of one run.
+    ///
     /// - Parameters:
     ///   - commands: the commands that the user may need next.
     ///   - start: the run's progress when the current process began to execute the run. Nil if no process is executing
@@ -84,7 +86,8 @@ struct RunStatusRenderer {
 
     // MARK: The nodes
 
-    /// - Parameter maxRows: a longer table is reduced to the nodes that are neither done nor waiting.
+    /// Renders the table of nodes. If there are more nodes than `maxRows`, leaves out the nodes that are done or are
+    /// still waiting for their turn.
     private func table(rows maxRows: Int) -> [String] {
         var table = TextTable([
             .left("NODE"), .right("WAVE"), .left("STATE"), .right("FOR"), .left("WHAT HAPPENS", mayShrink: true),
@@ -144,7 +147,8 @@ struct RunStatusRenderer {
         var all: [(nodes: [String], why: String, output: [String])] = []
         for node in report.nodes where node.phase == .failed {
             let output = node.output ?? []
-            // Remove the last output line from the reason, because the output is quoted below.
+            // The reason of a node's failure may end with the last line of the step's output. Remove that line from the
+            // reason, because the output is printed separately.
             let last = output.last.map { ": \($0)" } ?? ""
             let why = last.isEmpty ? node.explanation : node.explanation.replacing(last, with: "")
             if let index = all.firstIndex(where: { $0.why == why && $0.output == output }) {
@@ -156,7 +160,8 @@ struct RunStatusRenderer {
         return all
     }
 
-    /// Joins as many items as fit in `maxLines`, and counts the rest.
+    /// Returns the lines of as many items as fit in `maxLines`. If items are left out, adds a line such as `and 3 more
+    /// like these`.
     private func folded(_ needs: [[String]], into maxLines: Int) -> [String] {
         var lines: [String] = []
         for (index, need) in needs.enumerated() {
@@ -172,7 +177,8 @@ struct RunStatusRenderer {
         output.map { "    | \(TerminalText.truncated(TerminalText.sanitized($0), to: style.textWidth - 6))" }
     }
 
-    /// The steps that take far longer than on other nodes, with their output and the command to skip the node.
+    /// The output lines for playbook steps that take far longer than the same step on other nodes. They show each
+    /// step's output, and the command to skip its node.
     private var slowSteps: [[String]] {
         report.nodes.compactMap { node -> [String]? in
             guard let work = node.runningStep, work.isSlow || report.state == .stopping else { return nil }
@@ -213,8 +219,8 @@ struct RunStatusRenderer {
         }
     }
 
-    /// The next commands to suggest after a run with `--finish-upgrade` was aborted. A rollback is suggested only if
-    /// that run has not changed any node yet.
+    /// The commands to suggest after the user has aborted a run with `--finish-upgrade`. Such a run makes an upgrade
+    /// final that could still be rolled back. So a rollback is suggested only if the run has not changed any node yet.
     private var afterAbortedFinish: [String] {
         guard plan.request.trialPhase?.kind == .confirm else { return [] }
         let confirm = "Upgrade everything:  \(commands.run("--finish-upgrade"))"
@@ -222,7 +228,7 @@ struct RunStatusRenderer {
         return isUntouched ? [confirm, "Or go back:          \(commands.run("--rollback"))"] : [confirm]
     }
 
-    /// The hints for nodes that an abort has left cordoned.
+    /// One line for each node that an aborted run has left cordoned, with the command that uncordons the node.
     private var cordoned: [String] {
         folded(
             report.nodes.filter(\.cordoned).map {
@@ -233,7 +239,8 @@ struct RunStatusRenderer {
     }
 }
 
-/// The groups of node phases. If the table has no room for all nodes, only the number of nodes in each group is shown.
+/// A coarse grouping of the phases of a node's maintenance, such as waiting or done. If the status table has no room
+/// for all nodes, it shows the number of nodes in each group.
 private enum NodePhaseCategory: String, CaseIterable {
     case failed, skipped
     case inMaintenance = "in maintenance"

@@ -17,8 +17,8 @@ struct RunStatusReport: Encodable {
         var explanation: String
         /// The reason why the node is still cordoned although the run has finished with it. Otherwise nil.
         var leftCordoned: String?
-        /// The condition that the node's next phase waits for. Nil if there is none, or if no process is executing the
-        /// run.
+        /// What the node is waiting for before its maintenance can continue. Nil if the node is not waiting, or if no
+        /// process is executing the run.
         var wait: WaitEntry?
         /// The playbook step that is running on the node.
         var runningStep: RunningStepEntry?
@@ -107,8 +107,8 @@ struct RunStatusReport: Encodable {
     var next: String?
     /// The reason why no process is executing the run, although the run is not finished.
     var stoppedBy: RunSummary.StopCause?
-    /// The run's maintenance windows. For an unattended run, also the `maintenance` entry of the settings that started
-    /// it, or the signed order with that entry.
+    /// The conditions that the run was started with, such as its maintenance windows. For an unattended run, they also
+    /// name what started it: a `maintenance` entry in the settings, or a signed instruction for `evenkeel agent`.
     var terms: RunStartSettings?
     /// The status of unattended maintenance. Nil if unattended maintenance has never run on the local computer.
     var maintenance: UnattendedMaintenanceStatus?
@@ -169,8 +169,9 @@ struct RunStatusReport: Encodable {
         return history.stateMachine.spec.waves.flatMap { wave in
             wave.nodes.filter { seen.insert($0).inserted }.compactMap { node in
                 guard let progress = history.stateMachine.nodes[node] else { return nil }
-                // Use the node's status from the executing process only if it has the same phase as the journal.
-                // Otherwise the journal may be newer.
+                // A node's status has two sources: the journal, and the live status from the process that executes the
+                // run. Use the live status only if both show the same phase. If the phases differ, the live status may
+                // be outdated.
                 let present = live[node].flatMap { $0.phase == progress.phase ? $0 : nil }
                 return NodeEntry(
                     node: node,
@@ -201,8 +202,8 @@ struct RunStatusReport: Encodable {
         }
     }
 
-    /// Returns the reason for each node that stays cordoned. This includes a node that was already cordoned before the
-    /// run, and that the user allowed to be maintained anyway. Such a node keeps its earlier cordon.
+    /// Returns, for each node that stays cordoned, the reason why. This includes nodes that were already cordoned
+    /// before the run, and that the user allowed the run to maintain anyway. The run does not uncordon such nodes.
     private static func leftCordoned(_ events: [RecordedEvent]) -> [String: String] {
         events.reduce(into: [:]) { left, entry in
             switch entry.event {

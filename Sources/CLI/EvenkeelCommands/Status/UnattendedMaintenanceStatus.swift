@@ -8,7 +8,7 @@ struct UnattendedMaintenanceStatus: Encodable {
         var name: String
         var outcome: MaintenanceWindowOutcome.Result
         var text: String
-        /// When the outcome was recorded.
+        /// When the outcome of the maintenance window was recorded.
         var at: String
         var nodesDone: Int
         var nodesLeft: Int
@@ -22,15 +22,17 @@ struct UnattendedMaintenanceStatus: Encodable {
     let isStale: Bool
     /// For each entry under `maintenance` in the settings: the outcome of its last maintenance window.
     let entries: [Entry]
-    /// For each `maintenance` entry of the settings, by name: why no work could be done in its currently open
-    /// maintenance window.
+    /// The problems that have prevented all work in a maintenance window that is open now. The key is the name of the
+    /// window's entry under `maintenance` in the settings.
     let problems: [String: String]
     let undeliveredNotices: Int
-    /// The user who has paused the unattended run. Nothing starts until `evenkeel resume` or `evenkeel abort`.
+    /// The user who has paused unattended maintenance. No run starts until a user runs `evenkeel resume` or `evenkeel
+    /// abort`.
     let pausedBy: String?
 
-    /// The age at which the last check for due maintenance counts as stale. `evenkeel maintain` checks every minute.
-    /// Evenkeel's agent checks at the interval in the setting `orders.every`.
+    /// If Evenkeel has not checked for due maintenance for this long, it is probably no longer running. Normally
+    /// `evenkeel maintain` checks every minute, and `evenkeel agent` checks at the interval in the setting
+    /// `orders.every`.
     private static let staleAfter: Duration = .seconds(3600)
 
     /// Returns nil if unattended maintenance has never run on the local computer.

@@ -4,7 +4,8 @@ import Foundation
 ///
 /// The program starts itself again as a child process. The parent exits when the child has detached from the terminal.
 enum BackgroundProcess {
-    /// The environment variable with the pipe descriptor on which the child signals that it has detached.
+    /// The name of the environment variable that passes the file descriptor of a pipe to the child process. The child
+    /// uses the pipe to tell its parent that it has detached from the terminal.
     private static let pipeVariable = "EVENKEEL_BACKGROUND"
 
     /// True in the child process.
@@ -14,8 +15,8 @@ enum BackgroundProcess {
         guard let text = ProcessInfo.processInfo.environment[pipeVariable], let descriptor = Int32(text) else {
             return nil
         }
-        // Remove the variable, so that programs that this process starts do not inherit it. They must not inherit the
-        // pipe descriptor either.
+        // Remove the environment variable with the pipe's file descriptor. Programs that this process starts must
+        // inherit neither the variable nor the pipe.
         unsetenv(pipeVariable)
         return fcntl(descriptor, F_SETFD, FD_CLOEXEC) == 0 ? descriptor : nil
     }()

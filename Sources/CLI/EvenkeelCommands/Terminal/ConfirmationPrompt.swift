@@ -1,8 +1,7 @@
 /// Asks the user a yes-or-no question on the terminal.
 enum ConfirmationPrompt {
-    /// Returns true only if the answer is yes.
-    ///
-    /// - Parameter question: a yes-or-no question. Call this only if the user can answer.
+    /// Asks a yes-or-no question on the terminal, and returns true only if the answer is yes. Call this only if a user
+    /// is there to answer.
     static func confirm(_ question: String) -> Bool {
         Console.writeError("\(question) [y/N] ")
         return ["y", "yes"].contains(readLine()?.lowercased())

@@ -43,7 +43,8 @@ enum Console {
 
     /// The size of the terminal on standard error. Nil if there is none, or if control sequences are disabled.
     @Sendable static func liveTerminal() -> TerminalSize? {
-        // The lines of the debug log would break a table that is drawn in place.
+        // Report no terminal if the debug log is also printed to the terminal. The log lines would break a table that
+        // is redrawn in place.
         LogDestination.current?.isTerminal == true ? nil : errorTerminalSize
     }
 
@@ -52,7 +53,7 @@ enum Console {
         return terminalSize(of: 2) ?? TerminalSize(columns: 80, rows: 24)
     }
 
-    /// The maximum width of result tables: the terminal's width, or 120 columns otherwise.
+    /// The maximum width of result tables: the terminal's width, or 120 columns if the output is not a terminal.
     static var resultWidth: Int { isatty(1) == 1 ? errorTerminalSize?.columns ?? 120 : 120 }
 
     /// The width for text and tables: the terminal's width but at least 60 columns, or 100 without a terminal.
@@ -61,7 +62,8 @@ enum Console {
     /// The number of rows of the terminal on standard output. Nil if it is not a terminal.
     static var screenHeight: Int? { isatty(1) == 1 ? terminalSize(of: 1)?.rows : nil }
 
-    /// Nil if the descriptor is not a terminal, or the terminal does not report its size.
+    /// Returns the size of the terminal on this file descriptor. Nil if the descriptor is not a terminal, or the
+    /// terminal does not report its size.
     private static func terminalSize(of descriptor: Int32) -> TerminalSize? {
         var size = winsize()
         guard ioctl(descriptor, UInt(TIOCGWINSZ), &size) == 0, size.ws_col > 0, size.ws_row > 0 else { return nil }
@@ -78,7 +80,8 @@ enum Console {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         let text = String(decoding: try encoder.encode(value), as: UTF8.self)
-        // Control characters can occur only inside JSON strings, where they can safely be written as `\u` escapes.
+        // Check whether the JSON has control characters, which a terminal would interpret. They can only occur inside
+        // JSON strings, so they can safely be replaced by `\u` escapes.
         let isPlain = text.unicodeScalars.allSatisfy { $0 == "\n" || !TerminalSafeText.isControl($0) }
         return isPlain ? text : text.unicodeScalars.map(escaped).joined()
     }

@@ -1,7 +1,7 @@
 import Foundation
 
-/// The user who runs the command. When a user cordons a node with Evenkeel, outside a run, this name is recorded as the
-/// owner of the cordon.
+/// The user who runs the command. If this user cordons a node with Evenkeel outside a run, the user's name is stored in
+/// the node's `evenkeel.io/cordoned-by` annotation.
 enum CurrentUser {
     /// The name in the form `USER@HOST`.
     static var name: String {

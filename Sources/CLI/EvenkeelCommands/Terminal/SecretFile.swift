@@ -3,6 +3,8 @@ import Support
 
 /// Reads a file with secrets, and rejects it if other users can access it.
 enum SecretFile {
+    /// Returns the content of a file with secrets. Throws if other users can access the file.
+    ///
     /// - Parameter what: a description of the content, for error messages.
     static func text(of file: String, what: String) throws -> String {
         // `stat` follows symbolic links. So a path such as `/dev/fd/63` from the shell's `<(command)` passes the

@@ -6,17 +6,21 @@ enum SecretPrompt {
     /// True if standard input and standard error are terminals.
     static var canAsk: Bool { isatty(0) == 1 && isatty(2) == 1 }
 
+    /// Asks the user on the terminal for the value of a secret playbook input.
+    ///
     /// - Throws: `CommandError` with the code `interrupted` if the user presses Ctrl-C.
     static func ask(for input: PlaybookInput) throws -> String {
         let about = input.description.isEmpty ? "" : " (\(input.description))"
         return try ask("\(input.name)\(about)")
     }
 
+    /// Asks the user for a secret on the terminal, without showing what the user types.
+    ///
     /// - Parameter what: the name of the secret in the prompt.
     static func ask(_ what: String) throws -> String {
         try withEchoDisabled {
-            // Print the prompt only after echo is off and old input is discarded. So nothing that the user types after
-            // the prompt is shown or lost.
+            // Print the prompt only after the terminal's echo is off and earlier input is discarded. Otherwise a user
+            // who types quickly could see the secret on the screen, or lose its first characters.
             Console.writeError("\(what), not shown: ")
             defer { Console.writeError("\n") }
             var line = SecretLineEditor()
@@ -29,8 +33,8 @@ enum SecretPrompt {
         }
     }
 
-    /// Runs `body` with the terminal's echo off. Also disables the terminal's signal keys, so Ctrl-C arrives as a
-    /// character. A signal would end the program before the terminal is restored.
+    /// Runs `body` with the terminal's echo off. Also disables the terminal's signal keys, so that Ctrl-C arrives as a
+    /// normal character. Otherwise Ctrl-C would end the program and leave the echo off.
     private static func withEchoDisabled<Value>(_ body: () throws -> Value) throws -> Value {
         var before = termios()
         guard tcgetattr(0, &before) == 0 else { throw CommandError("the terminal cannot be set: use --input-file") }

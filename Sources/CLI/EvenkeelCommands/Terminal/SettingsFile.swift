@@ -4,9 +4,10 @@ import Support
 /// Reads a settings file after checking its permissions. The file can name commands that Evenkeel runs. So another user
 /// who can write to the file could run code as the current user.
 enum SettingsFile {
-    /// The text of a settings file. Nil if the file does not exist.
+    /// Returns the text of a settings file. Nil if the file does not exist.
     ///
-    /// - Throws: `UserError` if another user owns the file or can write to it, as `ssh` does for its configuration.
+    /// - Throws: `UserError` if another user owns the file or can write to it. `ssh` makes the same check for its own
+    ///   configuration file.
     static func trustedText(of path: String) throws -> String? {
         guard let data = try UserInputFile.contents(of: path) else { return nil }
         var status = stat()
@@ -31,14 +32,14 @@ enum SettingsFile {
             ? "run chmod go-w \(ShellCommandText.quoted(path))" : "use a copy of your own, once you have read it"
     }
 
-    /// Root, the current user and, under sudo, the user who ran sudo.
+    /// The users who may own a settings file: root, the current user and, under sudo, the user who ran sudo.
     private static var trustedOwners: Set<uid_t> {
         let caller = geteuid() == 0 ? ProcessInfo.processInfo.environment["SUDO_UID"].flatMap(uid_t.init) : nil
         return Set([0, geteuid()] + (caller.map { [$0] } ?? []))
     }
 
-    /// True if the group is the file owner's private group. Many systems give each user such a group, and make new
-    /// files writable for that group.
+    /// True if the group is the private group of the file's owner. Many systems give each user such a group, and make
+    /// new files writable for it. So write permission for this group does not let other users edit the file.
     private static func isPrivateGroup(_ group: gid_t, _ owner: uid_t) -> Bool {
         guard let entry = getgrgid(group)?.pointee else { return group == owner }
         let name = name(of: owner)

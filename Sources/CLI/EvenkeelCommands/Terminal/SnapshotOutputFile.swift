@@ -6,7 +6,7 @@ import SystemPackage
 struct SnapshotOutputFile: Sendable {
     let path: String
 
-    /// - Parameter path: `-` stands for standard output.
+    /// Creates the output file for `path`, without writing it. The path `-` stands for standard output.
     init(path: String) { self.path = path }
 
     var isStandardOutput: Bool { path == "-" }
@@ -27,7 +27,9 @@ struct SnapshotOutputFile: Sendable {
         }
     }
 
-    /// - Parameter isSecret: if true, only the owner may read the file.
+    /// Writes the data to the file.
+    ///
+    /// - Parameter isSecret: if true, only the file's owner may read the file.
     func write(_ data: Data, isSecret: Bool = false) throws {
         do {
             if isStandardOutput {

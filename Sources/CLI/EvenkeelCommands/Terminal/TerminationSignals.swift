@@ -4,7 +4,7 @@ import UnixSignals
 /// The signals that ask a command to stop: SIGINT (Ctrl-C), SIGTERM and SIGHUP.
 ///
 /// SIGHUP is left out if the process ignores it, as under `nohup`. Read this constant before any signal handler is
-/// installed, because a handler hides that SIGHUP was ignored.
+/// installed. Afterwards it is no longer possible to see whether SIGHUP was ignored.
 let terminationSignals: [UnixSignal] = isIgnored(SIGHUP) ? [.sigint, .sigterm] : [.sigint, .sigterm, .sighup]
 
 private func isIgnored(_ number: Int32) -> Bool {

@@ -6,13 +6,13 @@ import Support
 struct TextLayoutOptions: Hashable, Sendable {
     /// The terminal's width in columns.
     var width = 100
-    /// The terminal's height in rows. Output to a file uses the default.
+    /// The terminal's height in rows. If the output goes to a file, the default of 24 is used.
     var height = 24
     var usesColor = false
     /// True if everything is shown, and no list or table is shortened.
     var isVerbose = false
     var clock = ZonedTimeFormatter()
-    /// The language of documents. Terminal output is always in English.
+    /// The language of generated documents, such as change requests. Terminal output is always in English.
     var language = ReportLanguage.en
 
     /// The width for paragraphs, limited because longer lines are hard to read.

@@ -14,6 +14,8 @@ actor CachedAvailabilityMetrics {
     private let time: any WallClock
     private var latest: (text: String, until: Instant)?
 
+    /// Creates the cache of one cluster's availability metrics.
+    ///
     /// - Parameters:
     ///   - journal: the path of the run journal. The recorded health observations are in the same folder.
     ///   - config: the settings file, from which the service level objectives are read.

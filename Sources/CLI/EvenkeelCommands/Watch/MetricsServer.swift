@@ -2,6 +2,8 @@
 struct MetricsServer: Sendable {
     let server: ReadOnlyHTTPServer
 
+    /// Creates the server for a listen address such as `127.0.0.1:9464`, without binding the address yet.
+    ///
     /// - Throws: `CommandError` if the address is invalid.
     init(address text: String) throws {
         guard let server = ReadOnlyHTTPServer(address: text), server.port > 0 else {

@@ -151,7 +151,8 @@ struct WatchCommand: AsyncParsableCommand {
     }
 }
 
-/// Ensures that only one `evenkeel watch` writes to a file. The kernel releases the lock when its process ends.
+/// A file lock that lets only one `evenkeel watch` process write to a file of health observations. The kernel releases
+/// the lock when that process ends.
 private struct HealthDatabaseLock: ~Copyable {
     private let lock: RunLock
 

@@ -1,7 +1,8 @@
 extension Cluster {
-    /// Computes the changes from `earlier` to this cluster, for backends that have no watch.
+    /// Computes the changes from the snapshot `earlier` to this snapshot. Used for orchestrators whose API has no
+    /// watch.
     ///
-    /// - Returns: Nil if the clusters differ in a way that no `ClusterChange` can describe.
+    /// - Returns: Nil if the snapshots differ in a way that no `ClusterChange` can describe.
     package func changes(since earlier: Cluster) -> [ClusterChange]? {
         var changes = nodes.filter { earlier.node($0.name) != $0 }.map { ClusterChange.node($0) }
         changes += earlier.nodes.filter { node($0.name) == nil }.map { .nodeGone($0.name) }

@@ -30,14 +30,14 @@ extension Cluster {
 
 /// Decides which pods on other nodes affect the eviction of the pods on the drained nodes.
 private struct RelatedPodFilter {
-    /// The pods to evict in one namespace, and the PDBs and selectors that matter for them.
+    /// The pods that a drain evicts in one namespace, and the PDBs and label selectors that affect these evictions.
     private struct NamespaceRules {
-        /// The pods to evict, with only one from each group of equivalent pods.
+        /// The pods to evict. Of several pods with the same pod template, only one needs to be listed.
         var evicted: [Pod] = []
         /// The PDBs that select a pod to evict.
         var budgets: [DisruptionBudget] = []
-        /// Selectors for other pods that matter to the evicted pods: from topology spread constraints, and for the pods
-        /// that an operator can fail over to.
+        /// Label selectors for other pods that affect the evictions. The selectors come from the topology spread
+        /// constraints of the evicted pods. They also select the pods to which a Kubernetes operator can fail over.
         var selectors: [LabelSelector] = []
         var terms: Set<PodAffinityTerm> = []
     }
@@ -97,13 +97,14 @@ private struct RelatedPodFilter {
         haveVolumes = haveVolumes || pod.mountsVolumes
     }
 
-    /// Whether the pod matters for the planned evictions, whichever node it runs on. Uses only fields that all pods of
-    /// a pod template share.
+    /// True if the pod affects the planned evictions, even if it runs on a node that is not drained. An example is a
+    /// pod that shares a PDB with an evicted pod. Reads only fields that are equal for all pods of a pod template.
     func isRelevant(_ pod: Pod) -> Bool {
         if pod.describesItsNode || pod.workload.map(workloads.contains) == true { return true }
         if bindPorts && !pod.hostPorts.isEmpty || haveVolumes && pod.mountsVolumes { return true }
-        // Keep pods that request devices. A removed pod's requests are subtracted from its node's allocatable
-        // resources. That would be wrong for devices, whose count may come from a driver instead of the kubelet.
+        // Keep pods that request devices in the reduced copy of the cluster. When a pod is left out, its requests are
+        // subtracted from its node's allocatable resources. That does not work for devices, because a driver may report
+        // their number instead of the kubelet.
         if haveDevices, !pod.requests.extended.isEmpty { return true }
         if webhooks.contains(where: { $0.isServed(by: pod) }) { return true }
         if let rules = rulesByNamespace[pod.id.namespace] {

@@ -1,12 +1,12 @@
 /// The state of a cluster at one moment: everything that planning and execution need.
 package struct Cluster: Hashable, Sendable {
-    /// Sorted by name.
+    /// The cluster's nodes, sorted by name.
     package private(set) var nodes: [Node]
-    /// Sorted by namespace and name.
+    /// The cluster's pods, sorted by namespace and name.
     package private(set) var pods: [Pod] { didSet { cachedTemplateRanges = PodRangesByTemplate() } }
     private(set) var cachedTemplateRanges = PodRangesByTemplate()
     package private(set) var workloads: [WorkloadID: Workload]
-    /// Sorted by namespace and name.
+    /// The cluster's PDBs, sorted by namespace and name.
     package private(set) var budgets: [DisruptionBudget]
     package private(set) var volumes: [ClaimID: Volume]
     /// The volume attach limits, by node and CSI driver. `Int.max` means no limit. A driver that has not registered has
@@ -28,14 +28,15 @@ package struct Cluster: Hashable, Sendable {
     package var webhooks: [AdmissionWebhook] = []
     /// The ResourceQuotas that limit pods. Empty if the snapshot contains none.
     package var quotas: [PodResourceQuota] = []
-    /// Groups of workloads that together form one service. Each group shares one default disruption limit, which
-    /// Evenkeel applies where no PDB exists. Maps each member to its whole group, sorted. Empty in most clusters.
+    /// Groups of workloads that together form one service. Maps each member to the sorted list of its whole group.
+    /// Empty in most clusters.
     ///
-    /// A group consists of single-pod workloads behind one Service, of the workloads of one custom resource, or of a
-    /// LeaderWorkerSet.
+    /// Evenkeel applies its own disruption limit to workloads without a PDB, and the members of a group share one such
+    /// limit. A group is one of these: single-pod workloads behind one Service, the workloads of one custom resource,
+    /// or a LeaderWorkerSet.
     package var serviceGroups: [WorkloadID: [WorkloadID]] = [:]
-    /// The leader StatefulSets of LeaderWorkerSets: each of their pods leads a group of workers. In `serviceGroups`,
-    /// each is grouped with the StatefulSets of its workers.
+    /// The StatefulSets that hold the leader pods of LeaderWorkerSets. Each leader pod has its own StatefulSet of
+    /// workers. `serviceGroups` puts a leader StatefulSet and its worker StatefulSets into one group.
     package var groupLeaders: Set<WorkloadID> = []
     /// DaemonSets whose pods are selected by a Service.
     package var daemonSetsWithService: Set<WorkloadID> = []
@@ -43,11 +44,12 @@ package struct Cluster: Hashable, Sendable {
     package var exposedDaemonSets: Set<WorkloadID> = []
     /// Warnings from reading the snapshot, sorted by text.
     package private(set) var notes: [SnapshotWarning]
-    /// The version the API server states; nil in a snapshot without it.
+    /// The Kubernetes version that the API server reports. Nil if the snapshot does not contain it.
     package var serverVersion: Version?
     /// The oldest `--emulated-version` of any API server. Nil if no API server sets it.
     package var emulatedVersion: Version?
-    /// The Kubernetes version that each API server behaves as, by node, as read from its pod.
+    /// For each control-plane node: the Kubernetes version that its API server behaves as, read from the API server's
+    /// pod. With `--emulated-version`, this is the emulated version.
     package var effectiveServerVersions: [String: Version] = [:]
     /// The version of each etcd member, by node, as read from its pod.
     package var memberVersions: [String: Version] = [:]
@@ -70,20 +72,21 @@ package struct Cluster: Hashable, Sendable {
     package var lastReport: Instant?
     /// The time when the snapshot was anonymized. Nil if it has the real names.
     package var anonymizedAt: Instant?
-    /// Set only in a reduced copy of a cluster, from which pods were removed: the `allNodeBoundServices` of the full
-    /// cluster.
+    /// The value of `allNodeBoundServices` in the full cluster. Set only in a reduced copy of the cluster, which lacks
+    /// the pods that are needed to compute the value.
     var cachedNodeBoundServices: [NodeBoundService]?
-    /// Set only in a reduced copy of a cluster, from which pods were removed: the `exceededQuotas` of the full cluster.
+    /// The value of `exceededQuotas` in the full cluster. Set only in a reduced copy of the cluster, which lacks the
+    /// pods that are needed to compute the value.
     var cachedExceededQuotas: [String: [QuotaUsage]]?
-    /// Set only in a reduced copy of a cluster, from which pods were removed: the `unavailableComponents` of the full
-    /// cluster.
+    /// The value of `unavailableComponents` in the full cluster. Set only in a reduced copy of the cluster, which lacks
+    /// the pods that are needed to compute the value.
     var cachedUnavailableComponents: [UnavailableDrainDependency]?
     /// By workload: the HorizontalPodAutoscaler that sets how many pods it has.
     package var autoscalers: [WorkloadID: String] = [:]
     /// The volumes and Services that refer to a node's address or host name, keyed by that address or name.
     package var dependents: [String: Set<String>] = [:]
-    /// Set only in a reduced copy of a cluster, from which PDBs or pods were removed: whether KubeVirt protects VMs
-    /// with PDBs in the full cluster.
+    /// Whether KubeVirt protects its virtual machines with PDBs in the full cluster. Set only in a reduced copy of the
+    /// cluster, which lacks the PDBs or pods that are needed to find this out.
     var hasMachineBudgets: Bool?
 
     package init(
@@ -218,8 +221,10 @@ extension Cluster {
 
 /// Binary search in an array that is sorted by a key.
 extension Array {
-    /// - Parameter keyOf: Reads the key. A closure is used because a key path would copy the whole element on each
-    ///   access.
+    /// Finds by binary search the index at which an element with this key belongs in the sorted array.
+    ///
+    /// - Parameter keyOf: Returns the key of an element. It is a closure, because a key path would copy the whole
+    ///   element on each access.
     @inline(__always)
     fileprivate func insertionIndex<Key: Comparable>(of key: Key, by keyOf: (Element) -> Key) -> Int {
         var low = startIndex

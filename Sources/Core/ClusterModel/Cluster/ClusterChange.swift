@@ -17,7 +17,8 @@ package enum ClusterChange: Hashable, Sendable {
     case namespaceGone(String)
     /// The nodes that now run the leading controller manager or scheduler.
     case leaders(Set<String>)
-    /// The API server on this node now behaves as this Kubernetes version.
+    /// The API server on this node now behaves as this Kubernetes version, for example after an upgrade or a change of
+    /// `--emulated-version`.
     case effectiveServerVersion(node: String, Version)
     /// The complete new list of quotas, sorted by namespace and name.
     case quotas([PodResourceQuota])

@@ -14,7 +14,8 @@ package struct LiveCluster: Sendable {
     package private(set) var presentPods: [WorkloadID: Int] = [:]
     /// The number of terminating pods of each workload.
     private var terminatingPods: [WorkloadID: Int] = [:]
-    /// For each workload: its pods with an ordinal that are not Ready or are terminating.
+    /// For each workload: its pods that are not Ready or are terminating. Only pods with an ordinal in their name, as
+    /// in a StatefulSet, are listed.
     private var unready: [WorkloadID: Set<PodID>] = [:]
     /// For each workload with `minReadySeconds`: the healthy pods that may not have been Ready for that long yet.
     private var minReadyWaits: [WorkloadID: [PodID: MinReadySecondsTimer]] = [:]
@@ -42,7 +43,7 @@ package struct LiveCluster: Sendable {
         for pod in cluster.pods { addToIndexes(pod) }
     }
 
-    /// - Returns: False if the change had no effect.
+    /// Updates the cluster and its indexes with one change from a watch. Returns false if the change had no effect.
     @discardableResult
     package mutating func apply(_ change: ClusterChange) -> Bool {
         switch change {
@@ -61,7 +62,8 @@ package struct LiveCluster: Sendable {
             return true
         case .node(let node):
             let isNew = self.node(node.name) != node
-            // Apply the change even if the node compares as equal. `==` ignores the heartbeat, which may be newer.
+            // Store the new Node even if it compares as equal to the old one. `==` ignores the kubelet's heartbeat
+            // time, which may be newer.
             snapshot.apply(change)
             return isNew
         case .effectiveServerVersion(let node, let version) where snapshot.effectiveServerVersions[node] == version:
@@ -96,7 +98,7 @@ package struct LiveCluster: Sendable {
 // MARK: - Questions
 
 extension LiveCluster {
-    /// Sorted by name.
+    /// The cluster's nodes, sorted by name.
     package var nodes: [Node] { snapshot.nodes }
     package var workloads: [WorkloadID: Workload] { snapshot.workloads }
 
@@ -126,7 +128,7 @@ extension LiveCluster {
     /// The earliest time at which a pod completes its `minReadySeconds`.
     package var nextAvailability: Instant? { minReadyWaits.values.flatMap { $0.values.map(\.end) }.min() }
 
-    /// The replica counts of the pods that the PDB selects.
+    /// Counts the desired, the healthy and the non-terminating pods that the PDB selects.
     package func count(under budget: DisruptionBudget) -> ReplicaCount {
         let selection = selections[budget.id, default: PDBPodCounts()]
         return selection.pods.reduce(into: ReplicaCount(desired: 0, healthy: selection.healthy)) { count, entry in
@@ -135,10 +137,10 @@ extension LiveCluster {
         }
     }
 
-    /// The number of non-terminating pods minus the desired replicas, for the workloads that a PDB covers. Negative if
+    /// Returns how many more pods than desired the PDB's workloads have. Terminating pods are not counted. Negative if
     /// pods are missing.
     ///
-    /// All pods of these workloads are counted, even if the PDB selects only one of them, such as a database primary.
+    /// All pods of these workloads are counted, even if the PDB selects only one pod, such as a database primary.
     package func surplus(under budget: DisruptionBudget) -> Int {
         let selection = selections[budget.id, default: PDBPodCounts()]
         return selection.pods.keys.reduce(0) { sum, key in
@@ -189,8 +191,9 @@ extension LiveCluster {
     }
 
     private mutating func count(_ pod: Pod, by sign: Int) {
-        // Do not count batch pods toward their workload. An operator's custom resource may own both server pods and job
-        // pods, and a run must not wait for the job pods.
+        // Do not count batch pods among the healthy pods of their workload. A Kubernetes operator's custom resource may
+        // own both server pods and job pods. A run waits until the workload's pods are healthy again, and must not wait
+        // for the job pods.
         let workload = pod.isBatch ? nil : pod.workload
         if pod.isHealthy, let workload {
             let healthy = healthyPods[workload, default: 0] + sign
@@ -241,8 +244,8 @@ extension LiveCluster {
         }
     }
 
-    /// Marks pods as available once their `minReadySeconds` is over. Also marks pods whose Ready time is in the future
-    /// because of clock skew.
+    /// Marks pods as available once they have been Ready for `minReadySeconds`. A pod whose Ready time is in the
+    /// future, because of clock skew, is marked as available at once.
     package mutating func updateAvailability(until now: Instant) {
         for (workload, waits) in minReadyWaits {
             let left = waits.filter { $0.value.since <= now && $0.value.end > now }

@@ -6,7 +6,8 @@ package struct OrchestratorWording: Hashable, Sendable, Codable {
     package var budget = "PDB"
     /// This orchestrator's word for a node that accepts no new pods, whatever the cause.
     package var cordoned = "cordoned"
-    /// The word for the state of a node after a drain.
+    /// The word that messages use for a node that stays out of service after a drain: "cordoned" in Kubernetes,
+    /// "closed" in ECS and Compose.
     package var closed = "cordoned"
     /// The word for removing a pod from its node.
     package var eviction = "eviction"
@@ -16,7 +17,7 @@ package struct OrchestratorWording: Hashable, Sendable, Codable {
     /// False if this orchestrator never moves pods to other nodes. While a node is down, the replicas on other nodes
     /// must then handle the traffic.
     package var movesPods = true
-    /// The word for a node that serves the orchestrator's API.
+    /// The word that messages use for a node that serves the orchestrator's API.
     package var server = "control-plane node"
     /// The phrase for volumes that are deleted with their pod.
     package var scratch = "emptyDir volumes"
@@ -62,8 +63,8 @@ package struct OrchestratorWording: Hashable, Sendable, Codable {
     /// Translates a message into this orchestrator's words, and keeps its arguments unchanged.
     package func translate(_ message: LocalizableMessage) -> LocalizableMessage { message.mapLiterals(translate) }
 
-    /// A plan file stores only the words that are needed to display the plan. The other words were used when the plan's
-    /// findings were written, and are not needed again.
+    /// The words that are stored in a plan file: only those that are needed to display the plan. The other words occur
+    /// only in the texts of findings, which the plan file already contains in their final form.
     private enum CodingKeys: String, CodingKey, CaseIterable {
         case pod, budget, cordoned, server, scratch, eviction, evicted
 

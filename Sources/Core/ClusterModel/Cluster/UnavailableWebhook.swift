@@ -1,5 +1,5 @@
-/// A webhook Service without a Ready pod, whose webhooks have `failurePolicy: Fail`. The API server rejects each pod
-/// creation or eviction that they match.
+/// The Service of an admission webhook that has no Ready pod. The webhook has `failurePolicy: Fail`, so the API server
+/// rejects each pod creation or eviction that the webhook matches.
 struct UnavailableWebhook: Sendable {
     fileprivate enum Cause {
         case serviceMissing
@@ -69,8 +69,9 @@ extension Cluster {
         if let first = backends.first {
             return backends.contains { pods[$0].isHealthy } ? nil : .noReadyPod(pods[first].id)
         }
-        // The webhook has no pods in the snapshot, but the snapshot may just be incomplete. So report an outage only if
-        // the Service selects a workload that is scaled to zero.
+        // The snapshot has no pods of the webhook. That alone does not prove that the webhook is down, because the
+        // snapshot may be incomplete. So report the webhook as down only if its Service selects a workload that is
+        // scaled to zero.
         let scaledToZero = workloads.values.filter { workload in
             workload.scaledToZeroLabels.map { webhook.selects($0, in: workload.id.namespace) } ?? false
         }

@@ -31,11 +31,12 @@ extension Cluster {
         apiVersionFromPod(on: node)?.isBehind(version) ?? false
     }
 
-    /// Records the version of one API server. Also updates `serverVersion` once all API server pods show a newer
-    /// version.
+    /// Records the version of the API server on one node. Also updates the cluster's `serverVersion` once all API
+    /// server pods show a newer version.
     ///
-    /// Otherwise `serverVersion` could stay outdated. It comes from `/version`, which Evenkeel reads only when it lists
-    /// the whole cluster again. A watch can continue through the restart of every API server without such a new list.
+    /// Without this update, `serverVersion` could stay outdated after an upgrade. It comes from `/version`, which
+    /// Evenkeel reads only when it has to list the whole cluster again. That may never happen, because a watch can
+    /// survive the restart of every API server.
     mutating func setEffectiveServerVersion(_ version: Version, on name: String) {
         effectiveServerVersions[name] = version
         let servers = controlPlane.servers.keys
@@ -45,9 +46,10 @@ extension Cluster {
         serverVersion = oldest
     }
 
-    /// The version of the node's API server, read from its pod. Nil if that version has no patch number, because it
-    /// then comes from `--emulated-version`. Also nil if it is more than three minor versions behind the kubelet,
-    /// because the image tag is then a custom one.
+    /// The version of the node's API server, read from its pod.
+    ///
+    /// Nil in two cases in which the pod does not show the real version. A version without a patch number comes from
+    /// `--emulated-version`. A version more than three minor versions behind the kubelet comes from a custom image tag.
     private func apiVersionFromPod(on node: Node) -> Version? {
         guard let server = effectiveServerVersions[node.name], server.patch != nil, let kubelet = node.kubeletVersion,
             let ahead = kubelet.minorsAhead(of: server), ahead <= 3

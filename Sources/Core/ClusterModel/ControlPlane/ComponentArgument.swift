@@ -16,7 +16,7 @@ package struct ComponentArgument: Hashable, Sendable {
 
     /// The argument name for feature gates, also when a configuration file sets them.
     package static let featureGates = "--feature-gates"
-    /// The argument name under which a node's cgroup version is recorded for the component `kubelet`.
+    /// A node's cgroup version is stored as if it were an argument of the kubelet. This is the name of that argument.
     package static let cgroupVersion = "cgroups"
     /// The kubelet setting that refuses cgroup v1.
     package static let failCgroupV1 = "failCgroupV1"

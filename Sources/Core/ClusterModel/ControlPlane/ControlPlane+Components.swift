@@ -13,14 +13,14 @@ extension ControlPlane {
         package static let eventsEtcdMember = Components(rawValue: 4)
     }
 
-    /// Whether this is a namespace of the cluster's own components.
+    /// True if the namespace holds the cluster's own components, as `kube-system` does.
     package static func isSystemNamespace(_ namespace: String) -> Bool {
         namespace == "kube-system" || namespace.hasPrefix("openshift-")
     }
 }
 
 extension ControlPlane.Components {
-    /// Detects the components from the names of containers, images or commands.
+    /// Detects which control-plane components a pod runs, from the names of its containers, images or commands.
     package init(naming names: [String]) {
         self = []
         if names.contains(where: Self.servers.contains) { insert(.apiServer) }
@@ -28,13 +28,14 @@ extension ControlPlane.Components {
         if names.contains(where: Self.eventMembers.contains) { insert(.eventsEtcdMember) }
     }
 
-    /// Detects the components of a system pod from its name, labels and ports.
+    /// Detects which control-plane components a pod runs, from its name, labels and host ports.
     ///
-    /// - Parameter programs: The names and commands of its containers, if relevant.
+    /// - Parameter programs: The names and commands of the pod's containers, if known.
     package init(of pod: Pod, running programs: [String] = []) {
         let names = pod.ownNames
         self.init(naming: names + programs)
-        // Outside of the system namespaces, "apiserver" could be the name of any application.
+        // Accept the plain name "apiserver" as the Kubernetes API server only in a system namespace. In other
+        // namespaces, any application could have this name.
         if ControlPlane.isSystemNamespace(pod.id.namespace), (names + programs).contains("apiserver") {
             insert(.apiServer)
         }
@@ -51,7 +52,7 @@ extension ControlPlane.Components {
         "kube-etcd",
     ]
 
-    /// The current and former names of the events etcd in kops.
+    /// The current and former names that kops gives to the separate etcd that stores Kubernetes Events.
     private static let eventMembers: Set<String> = ["etcd-manager-events", "etcd-server-events"]
 
     /// The port on which etcd members talk to each other.
@@ -76,14 +77,15 @@ extension Pod {
         return mayRunControlPlane ? ControlPlane.Components(of: self) : []
     }
 
-    /// False if the pod cannot be a control-plane component, whatever its name is.
+    /// True if the pod may run a control-plane component. If Evenkeel has not inspected the pod's containers, this is
+    /// true only for static pods.
     var mayRunControlPlane: Bool { components.map { !$0.isEmpty } ?? (isMirror || owner?.kind == "Node") }
 
-    /// The names from which a control-plane component is recognized: the pod's name without its node suffix, and the
-    /// values of labels such as `component`.
+    /// The names from which Evenkeel recognizes a control-plane component. These are the pod's name without its node
+    /// suffix, and the values of labels such as `component`.
     ///
-    /// For a DaemonSet pod, only the DaemonSet's name is used, because exporters often have the labels of the component
-    /// that they monitor.
+    /// For a DaemonSet pod, only the DaemonSet's name is used. A metrics exporter often has the labels of the component
+    /// that it monitors, and would be mistaken for that component.
     fileprivate var ownNames: [String] {
         if isDaemon { return owner.map { [$0.name] } ?? [] }
         let end = node.map { "-\($0)" } ?? ""

@@ -18,7 +18,8 @@ package struct ControlPlane: Hashable, Sendable {
     package private(set) var servers: [String: Health] = [:]
     /// The members of etcd, or of another datastore, by node.
     package private(set) var members: [String: Health] = [:]
-    /// The number of voting members. dqlite has at most three, and promotes another member if a voter is down.
+    /// The number of voting members of the cluster's datastore. dqlite (MicroK8s) has at most three voters, and
+    /// promotes another member if a voter is down.
     package private(set) var voters = 0
     /// The members of a separate etcd for events, by node. If this etcd loses its quorum, the API servers are not
     /// ready.
@@ -46,8 +47,8 @@ extension ControlPlane {
         }
         var members = declaredMembers.union(pods.members.keys)
         if members.isEmpty { members = Set(pods.nonSystemMembers.keys) }
-        // Without other evidence, assume that etcd runs on the API server nodes, as with most installers. etcd may be a
-        // system service without a pod.
+        // If nothing shows where etcd runs, assume that it runs on the API server nodes, as with most installers. etcd
+        // may have no visible pods, because it can run as a system service.
         if declaredMembers.isEmpty, cluster.datastoreHosts.isEmpty, members.isSubset(of: servers) {
             members.formUnion(servers.subtracting(withoutEtcd))
         }
@@ -72,15 +73,16 @@ extension Cluster {
 }
 
 extension Set<String> {
-    /// Adds the first part of each host name: a node may be called `cp-1`, but be listed as `cp-1.example.com`.
+    /// The host names, plus the first part of each one. For `cp-1.example.com` this adds `cp-1`, which may be the name
+    /// of the node.
     fileprivate var withShortNames: Set<String> {
         union(compactMap { name in name.contains { $0.isLetter } ? name.prefix { $0 != "." }.description : nil })
     }
 }
 
 extension Node {
-    /// True for a node of k3s or RKE2, which label each node that runs etcd. A control-plane node without that label
-    /// uses an external database or a local file instead.
+    /// True for a node of k3s or RKE2. These distributions put a label on each node that runs etcd. So a control-plane
+    /// node without that label runs no etcd, and uses an external database or a local file.
     fileprivate var labelsEtcdMembers: Bool {
         let suffix = kubeletVersion?.suffix ?? ""
         return suffix.hasPrefix("+k3s") || suffix.hasPrefix("+rke2")
@@ -116,19 +118,19 @@ private struct ControlPlanePods {
         }
     }
 
-    /// The health of the pods of the cluster's own etcd, whose members run on `nodes`.
+    /// Returns the health of the pods of the cluster's own etcd, by node. `nodes` are the nodes that run its members.
     ///
-    /// If the system namespaces have no etcd pods, etcd pods of other namespaces are used, but only if they run on a
-    /// majority of `nodes`. Fewer pods cannot be the cluster's etcd: it would have no quorum, and the API would not
-    /// answer.
+    /// If the system namespaces have no etcd pods, etcd pods in other namespaces are used instead. They are used only
+    /// if they run on a majority of `nodes`. With fewer pods, the cluster's etcd would have no quorum, and the API
+    /// would not answer. So those pods must belong to another etcd.
     func etcdHealth(on nodes: Set<String>) -> [String: ControlPlane.Health] {
         if !members.isEmpty { return members }
         let strays = nonSystemMembers.filter { nodes.contains($0.key) }
         return strays.count * 2 > nodes.count ? strays : [:]
     }
 
-    /// Records the health of a control-plane pod. If a node has two pods of the same component, the unhealthy one is
-    /// recorded.
+    /// Records the health of a control-plane pod. If a node has a healthy and an unhealthy pod of the same component,
+    /// the component counts as unhealthy.
     private static func record(
         _ health: ControlPlane.Health,
         on node: String,

@@ -1,8 +1,9 @@
-/// Finds why the eviction of a pod may do harm: its spec, its volumes and devices, and the state of its workload.
+/// Finds the reasons why evicting a pod may do harm. Checks the pod's spec, its volumes and devices, and the state of
+/// its workload.
 package struct EvictionRiskFinder: Sendable {
     private let uncountedDevices: [PodID: String]
-    /// For each StatefulSet with `OrderedReady`: the first pod that is not Ready or is stuck in Terminating, with
-    /// advice for the user. This pod blocks the creation of pods with higher ordinals.
+    /// For each StatefulSet with `OrderedReady`: the first pod that is not Ready or is stuck in Terminating. The
+    /// StatefulSet recreates no pod with a higher ordinal until this pod recovers. `fix` is the advice for the user.
     private var blockingPods: [WorkloadID: (pod: PodID, fix: LocalizableMessage)] = [:]
     /// The PersistentVolume name of each claim whose volume is local to one node, but has no node affinity.
     private let unpinnedLocalVolumes: [ClaimID: String]
@@ -13,9 +14,11 @@ package struct EvictionRiskFinder: Sendable {
     private let onlyReplicas: [ClaimID: String]
     /// For each pod of a virtual machine that cannot be migrated: the claim that prevents the migration.
     private let machineDisks: [PodID: ClaimID]
-    /// The revisions of StatefulSets whose pods may be recreated from another revision.
+    /// The revision data of each StatefulSet that may recreate an evicted pod from a different revision, as in an
+    /// unfinished rolling update.
     private let revisions: [WorkloadID: StatefulSetRevisions]
-    /// For each StatefulSet revision without a Ready pod: one of its pods.
+    /// The StatefulSet revisions whose pods are all not Ready, by StatefulSet and revision name. The value is one of
+    /// these pods, as an example for messages.
     private let brokenRevisions: [WorkloadID: [String: PodID]]
     /// Namespaces whose Pod Security level would reject the replacement of one of their pods.
     private let strictNamespaces: [String: PodSecurityLevel]
@@ -91,8 +94,8 @@ package struct EvictionRiskFinder: Sendable {
         return caveats
     }
 
-    /// Reports a local volume without node affinity: the scheduler may put the replacement pod on a node without the
-    /// data.
+    /// Returns a risk if the pod uses a local volume without node affinity. The scheduler may then put the replacement
+    /// pod on a node without the data.
     private func unpinnedVolumeRisk(of pod: Pod) -> EvictionRisk? {
         let requirements = SchedulingRequirements(of: pod)
         guard let volume = pod.firstClaimedVolume(in: unpinnedLocalVolumes),
@@ -130,7 +133,7 @@ package struct EvictionRiskFinder: Sendable {
 }
 
 extension Cluster {
-    /// Advice on how to unblock a StatefulSet that waits for this pod.
+    /// Returns advice for the user if this unhealthy pod keeps its StatefulSet from creating pods with higher ordinals.
     fileprivate func unblockingFix(from pod: Pod) -> LocalizableMessage {
         guard pod.terminating, let podNode = pod.node.flatMap(node) else {
             return "wait until \(pod.id) is Ready; repair it if it does not get there"

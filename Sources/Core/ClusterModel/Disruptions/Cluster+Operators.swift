@@ -10,7 +10,7 @@ extension Cluster {
     /// Returns why the Kubernetes operator that manages the PDB allows no eviction. The operator may be down, may have
     /// no healthy pod to fail over to, or may be repairing data. Nil if the operator allows evictions.
     ///
-    /// - Parameter absent: The controllers and operators that have no healthy pod.
+    /// - Parameter absent: The Kubernetes controllers and operators in the cluster that have no healthy pod.
     package func operatorBlocker(
         of budget: DisruptionBudget,
         without absent: [UnavailableDrainDependency]

@@ -19,7 +19,8 @@ package enum CountOrPercent: Hashable, Sendable, CustomStringConvertible {
         switch self {
         case .count(let count): count
         case .percent(let percent):
-            // Round last, and use 128 bits so that a huge percentage cannot overflow.
+            // Multiply before dividing, so that the result is rounded up only once. Use 128 bits so that a huge
+            // percentage cannot overflow.
             Int(clamping: (Int128(total) * Int128(percent) + 99) / 100)
         }
     }
@@ -96,22 +97,23 @@ package struct DisruptionBudget: Hashable, Sendable {
         package var name: String
         /// A sentence for the user that describes how the Kubernetes operator reacts to a cordon.
         package var actionText: LocalizableMessage
-        /// Selects the pods that can take over from each other in a failover. If only one pod matches, no failover is
-        /// possible. Nil if the operator needs no failover target.
+        /// Selects the pods that can take over from each other in a failover, such as the instances of a database. If
+        /// only one pod matches, no failover is possible. Nil if the Kubernetes operator needs no pod to fail over to.
         package var peers: LabelSelector?
-        /// Selects pods on other nodes that must all be healthy before the operator allows a drain. Nil if there is no
-        /// such condition.
+        /// Selects pods on other nodes that must all be healthy before the Kubernetes operator allows a drain. Nil if
+        /// there is no such condition.
         package var requiredHealthyPods: LabelSelector?
-        /// Advice for when no pod can take over. Editing the PDB does not help, because the operator reverts the
-        /// change.
+        /// The advice for the user if the Kubernetes operator has no pod to fail over to. Editing the PDB does not help
+        /// then, because the operator reverts the change.
         package var fix: LocalizableMessage?
-        /// True if the operator lets all pods of a node be evicted together, even if the PDB's numbers would allow
-        /// fewer.
+        /// True if the Kubernetes operator lets all pods of a node be evicted together, even if the PDB's numbers would
+        /// allow fewer.
         package var releasesWholeNodes: Bool
-        /// The condition that the user must wait for before the operator relaxes the PDB. Nil if a cordon is enough.
+        /// A text for the user that says what must happen before the Kubernetes operator relaxes its PDB. Nil if
+        /// cordoning the node is enough.
         package var condition: LocalizableMessage?
-        /// True if the operator migrates the workload live, without downtime. The old and the new node both write to
-        /// the workload's volumes for a moment.
+        /// True if the Kubernetes operator live-migrates the workload, without downtime. During the migration, both the
+        /// old and the new node write to the workload's volumes for a moment.
         package var migratesLive: Bool
 
         package init(
@@ -136,7 +138,8 @@ package struct DisruptionBudget: Hashable, Sendable {
     }
 
     package var id: BudgetID
-    /// Nil selects nothing; an empty selector selects every pod of the namespace (`policy/v1`).
+    /// The PDB's pod selector. As in `policy/v1`, nil selects no pod, and an empty selector selects every pod of the
+    /// namespace.
     package var selector: LabelSelector?
     package var rule: Rule
     package var unhealthyPodEviction: UnhealthyPodEviction

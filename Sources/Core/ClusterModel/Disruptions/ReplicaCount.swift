@@ -1,5 +1,5 @@
-/// Counts the pods under a PDB, or under Evenkeel's default disruption limit for workloads without a PDB. Computes how
-/// many pods may be evicted.
+/// Counts the pods that one disruption limit covers, and computes how many of them may be evicted. The limit is a PDB,
+/// or the limit that Evenkeel applies to workloads without a PDB.
 ///
 /// The planner, the run and messages use this type. The plan verifier and the simulators count with their own code.
 package struct ReplicaCount: Hashable, Sendable {
@@ -16,9 +16,10 @@ package struct ReplicaCount: Hashable, Sendable {
     /// How many more pods are healthy than the PDB's rule requires. Negative if too few are healthy.
     package func spare(under rule: DisruptionBudget.Rule) -> Int { healthy - rule.desiredHealthy(of: desired) }
 
-    /// The number of evictions that the PDB allows now, computed as in `pkg/controller/disruption/disruption.go`. The
-    /// API server decides by the PDB's status, which may lag behind. So the result is never higher than the number in
-    /// the status.
+    /// The number of evictions that the PDB allows now, computed as in `pkg/controller/disruption/disruption.go`.
+    ///
+    /// The result is never higher than `disruptionsAllowed` in the PDB's status. The status may be outdated, but the
+    /// API server still uses it to admit or refuse an eviction.
     package func allowed(by budget: DisruptionBudget) -> Int {
         let allowed = desired > 0 ? spare(under: budget.rule) : 0
         guard let status = budget.status else { return allowed }
@@ -33,12 +34,12 @@ package struct ReplicaCount: Hashable, Sendable {
         return desired > 0 && healthy >= desired
     }
 
-    /// The number of evictions allowed by the disruption limit that Evenkeel applies to workloads without a PDB.
+    /// Returns how many evictions are allowed by the disruption limit that Evenkeel applies to workloads without a PDB.
     /// Negative if too many pods are already unavailable.
     ///
-    /// - Parameter leavesBroken: If true, allows one eviction even if unhealthy pods have used up the limit. No pod may
-    ///   be missing, and at least two pods and half of all pods must be healthy. The workload's team did not choose
-    ///   this limit, so it must not block a drain forever.
+    /// - Parameter leavesBroken: If true, one eviction is allowed even if unhealthy pods have used up the limit. The
+    ///   workload's team did not choose this limit, so it must not block a drain forever. The exception has three
+    ///   conditions: no pod is missing, at least two pods are healthy, and at least half of the pods are healthy.
     package func allowed(byDefault share: CountOrPercent, leavesBroken: Bool) -> Int {
         let maxUnavailable = share.roundedUp(of: desired)
         let allowed = maxUnavailable - max(0, desired - healthy)

@@ -19,8 +19,8 @@ extension Cluster {
         let isLocked = workloads.values.contains { !$0.lockedNodes.isEmpty }
         for node in nodes {
             guard let work = node.externalMaintenance, work.isCertain || found[node.name] == nil else { continue }
-            // kured marks a node while it still waits for its reboot lock. So ignore the mark while another node holds
-            // the lock: kured works only on that other node.
+            // kured annotates a node before it gets its cluster-wide reboot lock. If another node holds that lock,
+            // kured is not working on this node yet. So ignore kured's annotation in that case.
             if isLocked, work.agent == ExternalMaintenance.lockingAgent, found[node.name] == nil { continue }
             if found[node.name]?.takesPrecedence(work) != true { found[node.name] = work }
         }
@@ -29,10 +29,10 @@ extension Cluster {
 }
 
 extension Cluster {
-    /// Returns a copy of the cluster in which nodes cordoned by other Evenkeel runs or users count as under external
-    /// maintenance.
+    /// Returns a copy of the cluster that treats the cordons of other Evenkeel runs and users like the work of another
+    /// tool. Each such node gets an `externalMaintenance` entry.
     ///
-    /// - Parameter run: The run whose cordoned nodes stay unchanged.
+    /// - Parameter run: The ID of the current run. The nodes that this run has cordoned stay unchanged.
     package func markingCordonsAsExternal(except run: String?) -> Cluster {
         var other = self
         for var node in nodes where node.unschedulable && node.cordonOwner != nil && node.cordonOwner != run {

@@ -4,8 +4,9 @@ extension Cluster {
     /// of a deleted VM is ignored.
     var guardsMachinesByBudgets: Bool { hasMachineBudgets ?? !guardedMachines.isEmpty }
 
-    /// The pods of the VMs that KubeVirt restarts on eviction, instead of live-migrating them. They are recognized by
-    /// having no PDB. Empty if this KubeVirt installation does not create PDBs for VMs.
+    /// The pods of the VMs that KubeVirt restarts on eviction, instead of live-migrating them. KubeVirt creates no PDB
+    /// for such a VM, which is how Evenkeel recognizes it. Empty if this KubeVirt installation creates no PDBs for any
+    /// VM.
     package var restartingMachines: Set<PodID> {
         if budgets.isEmpty || !guardsMachinesByBudgets { return [] }
         return Set(virtualMachinePods.map(\.id)).subtracting(guardedMachines)
@@ -33,7 +34,8 @@ extension Cluster {
     private static let machineLabel = "kubevirt.io/created-by"
 
     /// The KubeVirt VM pods that have a disk without `ReadWriteMany`, each with the claim of that disk. Such a VM
-    /// cannot be live-migrated, so KubeVirt may refuse the eviction. Empty if KubeVirt protects VMs with PDBs instead.
+    /// cannot be live-migrated, so KubeVirt may refuse the eviction. Empty if this KubeVirt installation creates PDBs
+    /// for its VMs.
     var disksOfUnmigratableMachines: [PodID: ClaimID] {
         if guardsMachinesByBudgets { return [:] }
         var disks: [PodID: ClaimID] = [:]

@@ -1,13 +1,17 @@
-/// The labels, taints and annotations that users have set on a node, without those that describe the machine itself.
+/// The labels, taints and annotations that users have set on a node. Entries that describe the machine itself, such as
+/// its host name, are left out.
 ///
-/// They are copied to a replacement node.
+/// When a node is replaced, Evenkeel copies this metadata to the new node.
 package struct CustomNodeMetadata: Hashable, Sendable, Codable {
     package var labels: Labels
     package var taints: [Taint]
     package var annotations: Labels
 
+    /// Keeps only the labels, taints and annotations that users have set. Drops those that Kubernetes or other tools
+    /// have set.
+    ///
     /// - Parameter names: The node's name, host name and addresses. A label or annotation with one of these values is
-    ///   specific to this machine, and is dropped.
+    ///   specific to this machine, and is dropped too.
     package init(labels: Labels, taints: [Taint], annotations: Labels = [:], of names: Set<String>) {
         func isCustom(_ entry: Labels.Element, _ keys: SystemMetadataKeys) -> Bool {
             !keys.contains(entry.key) && !ExternalMaintenance.isMarkerKey(entry.key) && !names.contains(entry.value)
@@ -31,8 +35,8 @@ package struct CustomNodeMetadata: Hashable, Sendable, Codable {
         return other
     }
 
-    /// The labels, taints and annotations that `node` lacks, or has with another value. Zone and region labels are
-    /// included only if the node has none.
+    /// Returns those of these labels, taints and annotations that `node` lacks, or has with another value. A zone or
+    /// region label is returned only if the node lacks it, so the node keeps its own zone and region.
     package func missing(on node: Node, annotations present: Labels = [:]) -> CustomNodeMetadata {
         var missing = self
         missing.labels = labels.filter { key, value in
@@ -89,10 +93,10 @@ extension Cluster {
         }
     }
 
-    /// The metadata to copy from `node` to its replacement.
+    /// The labels and taints to copy from `node` to the node that replaces it.
     ///
-    /// Storage topology labels are omitted. With them, the scheduler could place pods on the new node although it
-    /// cannot reach their volumes.
+    /// The topology labels of storage drivers are not copied. They would tell the scheduler that the new node can reach
+    /// the old node's volumes, which may be false.
     package func metadataToCopy(of node: Node) -> CustomNodeMetadata {
         node.customMetadata.without(labels: storageKeys)
     }

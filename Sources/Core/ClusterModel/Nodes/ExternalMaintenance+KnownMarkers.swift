@@ -1,12 +1,14 @@
 extension ExternalMaintenance {
-    /// The labels, annotations, taints and conditions by which operators, autoscalers and clouds show that they work on
-    /// a node. Taken from their source code and manuals.
+    /// The labels, annotations, taints and conditions by which Kubernetes operators, autoscalers and clouds show that
+    /// they are working on a node. Taken from their source code and manuals.
     ///
-    /// The first match wins, so entries that only show a possible deletion come last.
+    /// If a node matches several entries, the first one is used. So the weakest signs, which only show that the node
+    /// might be deleted, come last.
     static let markers: [NodeMarker] = updates + drivers + repairs + deletions + possibleDeletions
 
-    /// The name of kured, which needs special handling. It annotates a node first, and only then waits for its
-    /// cluster-wide reboot lock.
+    /// The name of kured, the Kubernetes reboot daemon. kured needs special handling, because it annotates a node
+    /// before it gets its cluster-wide reboot lock. So the annotation alone does not show that kured is rebooting the
+    /// node.
     static let lockingAgent = "kured"
 
     /// The node markers (labels, annotations and the like) that show an OS or configuration update. The node returns to
@@ -31,8 +33,8 @@ extension ExternalMaintenance {
             by: "the Container Linux update operator",
             idleValues: ["false", ""]
         ),
-        // Deckhouse sets this annotation once a node's update is approved. A node that still waits has
-        // `waiting-for-approval` instead.
+        // Deckhouse sets this annotation once a node's update is approved. Before the approval, the node has the
+        // annotation `waiting-for-approval`, which Evenkeel does not count as maintenance.
         NodeMarker(.annotation, "update.node.deckhouse.io/approved", by: "Deckhouse"),
         NodeMarker(.annotation, "update.node.deckhouse.io/disruption-approved", by: "Deckhouse"),
         NodeMarker(.annotation, "update.node.deckhouse.io/drain", by: "Deckhouse"),
@@ -90,7 +92,8 @@ extension ExternalMaintenance {
 
     /// The node markers (labels, annotations and the like) that show a machine repair or general maintenance.
     private static let repairs: [NodeMarker] = [
-        // The standard conditions of Kubernetes 1.37 and later (KEP-5683).
+        // The standard node conditions with which any tool can announce maintenance, in Kubernetes 1.37 and later
+        // (KEP-5683).
         NodeMarker(.condition, "MaintenanceInProgress", by: "somebody"),
         NodeMarker(.condition, "DrainInProgress", by: "somebody"),
         NodeMarker(.condition, "Drained", by: "somebody"),

@@ -1,5 +1,6 @@
 extension ExternalMaintenance {
-    /// A label, annotation, taint or condition by which another tool shows that it works on a node.
+    /// A label, annotation, taint or condition by which another tool shows that it is updating, repairing or deleting a
+    /// node.
     struct NodeMarker {
         enum Kind: String {
             case label, annotation, taint, condition
@@ -10,7 +11,7 @@ extension ExternalMaintenance {
         var key: String
         var agent: String
         var state: State
-        /// Values that mean that the tool is idle.
+        /// The values of the label, annotation or taint which mean that the other tool is not working on the node.
         var idleValues: Set<String>
 
         init(_ kind: Kind, _ key: String, by agent: String, _ state: State = .working, idleValues: Set<String> = []) {
@@ -26,13 +27,14 @@ extension ExternalMaintenance {
         }
     }
 
-    /// Indices into `markers`, by the first byte of the key. This is for speed: thousands of nodes have dozens of
-    /// labels each.
+    /// An index of the known labels, annotations, taints and conditions of other tools. Maps the first byte of a key to
+    /// the matching positions in `markers`. This is for speed: thousands of nodes have dozens of labels each.
     private static let markersByFirstByte = Dictionary(grouping: markers.indices) { markers[$0].key.utf8.first ?? 0 }
 
-    /// Detects external maintenance from a node's metadata. The first matching entry of `markers` wins.
+    /// Detects from a node's metadata that another tool is working on the node. If several entries of the table
+    /// `markers` match, the first one is used.
     ///
-    /// - Parameter conditions: The reasons of the conditions that are True, by type.
+    /// - Parameter conditions: The node's conditions whose status is True. Maps each condition's type to its reason.
     package init?(labels: Labels, annotations: Labels, taints: [Taint], conditions: [String: String] = [:]) {
         var first: (sign: Int, key: String, value: String)?
         func check(_ key: String, _ value: String, _ markerKind: NodeMarker.Kind) {
@@ -56,7 +58,8 @@ extension ExternalMaintenance {
         self.init(by: "the machine-config operator", marker: "annotation \(markerIndex)")
     }
 
-    /// Returns the machine-config operator's `desired…` annotation if the node has not applied it yet.
+    /// Checks whether OpenShift's machine-config operator has unfinished work on the node. Returns the node's
+    /// `desiredDrain` or `desiredConfig` annotation if its value has not been applied yet. Otherwise nil.
     private static func unfinishedConfiguration(_ annotations: Labels) -> String? {
         for (wanted, present) in configurations {
             guard let desired = annotations[wanted], let state = annotations[present] else { continue }
@@ -76,12 +79,12 @@ extension ExternalMaintenance {
     /// Whether another tool uses this label, taint, annotation or condition key to show that it works on a node.
     static func isMarkerKey(_ key: String) -> Bool { hasMarker(key) { _ in true } }
 
-    /// Whether this node annotation is needed to detect external maintenance.
+    /// True if Evenkeel needs this node annotation to detect that another tool is working on a node.
     package static func reads(annotation key: String) -> Bool {
         hasMarker(key) { $0 == .annotation } || configurations.contains { $0.0 == key || $0.1 == key }
     }
 
-    /// Whether this node condition is needed to detect external maintenance.
+    /// True if Evenkeel needs this node condition to detect that another tool is working on a node.
     package static func reads(condition type: String) -> Bool { hasMarker(type) { $0 == .condition } }
 
     private static func hasMarker(_ key: String, at isWanted: (NodeMarker.Kind) -> Bool) -> Bool {

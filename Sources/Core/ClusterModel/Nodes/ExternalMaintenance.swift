@@ -2,10 +2,10 @@
 /// (`evenkeel.io/hold`) to keep the node in service.
 package struct ExternalMaintenance: Hashable, Sendable {
     package enum State: Hashable, Sendable {
-        /// The node is out of service and will return.
+        /// Another tool or user has taken the node out of service, and the node will return afterwards.
         case working
         case deleting
-        /// The node may be deleted, or may stay.
+        /// Another tool, such as an autoscaler, might delete the node, but the node might also stay.
         case maybeDeleting
         /// Another Evenkeel run or user has cordoned the node.
         case cordoned
@@ -35,8 +35,8 @@ package struct ExternalMaintenance: Hashable, Sendable {
         "Degraded", "Unreconcilable", "upgrade-failed", "drain-failed", "remediation-failed",
     ]
 
-    /// False if the node only might be deleted. If true, a run must not touch the node until the external maintenance
-    /// ends.
+    /// True if a run must not touch the node until the other tool or user is done with it. False if the only sign is
+    /// that another tool might delete the node.
     package var isCertain: Bool { state != .maybeDeleting }
 
     /// True if the external maintenance makes the node unavailable. False for an `evenkeel.io/hold` annotation, which
@@ -51,9 +51,11 @@ package struct ExternalMaintenance: Hashable, Sendable {
         return until <= moment
     }
 
-    /// Decides which of two entries for one node is kept, if `other` comes from an `evenkeel.io/hold` annotation. True
-    /// if this entry wins: it makes the node unavailable, or it is a hold that lasts longer. False if `other` is not a
-    /// hold.
+    /// Decides which entry to keep if a node has two, and `other` comes from a hold annotation (`evenkeel.io/hold`, a
+    /// request to keep the node in service).
+    ///
+    /// Returns true to keep this entry. That is the case if this entry makes the node unavailable, or if it is a hold
+    /// that lasts longer than `other`. Always false if `other` is not a hold.
     func takesPrecedence(_ other: ExternalMaintenance) -> Bool {
         guard other.state == .holding else { return false }
         guard state == .holding else { return takesNodeOut }

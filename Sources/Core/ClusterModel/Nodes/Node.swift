@@ -1,6 +1,7 @@
 /// A machine of the cluster, as its API reports it.
 package struct Node: Hashable, Sendable {
-    /// Copy-on-write storage with exactly one element. Planning copies nodes very often, so a copy must be cheap.
+    /// The node's fields. The array always has exactly one element, and is used only to get copy-on-write behavior.
+    /// Planning copies nodes very often, so a copy must be cheap.
     private var storage: [NodeStorage]
 
     package var name: String {
@@ -82,17 +83,17 @@ package struct Node: Hashable, Sendable {
         get { storage[0].addresses }
         _modify { yield &storage[0].addresses }
     }
-    /// For example `containerd://1.7.24`. Empty if unknown.
+    /// The node's container runtime and its version, such as `containerd://1.7.24`. Empty if unknown.
     package var containerRuntime: String {
         get { storage[0].containerRuntime }
         _modify { yield &storage[0].containerRuntime }
     }
-    /// For example `Ubuntu 24.04.1 LTS`. Empty if unknown.
+    /// The node's OS image, such as `Ubuntu 24.04.1 LTS`. Empty if unknown.
     package var systemImage: String {
         get { storage[0].systemImage }
         _modify { yield &storage[0].systemImage }
     }
-    /// For example `6.8.0-48-generic`. Empty if unknown.
+    /// The node's kernel version, such as `6.8.0-48-generic`. Empty if unknown.
     package var kernelVersion: String {
         get { storage[0].kernelVersion }
         _modify { yield &storage[0].kernelVersion }
@@ -109,7 +110,7 @@ package struct Node: Hashable, Sendable {
         get { storage[0].isKeptFromScaleDown }
         _modify { yield &storage[0].isKeptFromScaleDown }
     }
-    /// True if the node has maintenance conditions that Evenkeel has set.
+    /// True if the Node's status has the conditions that Evenkeel sets to announce a drain or maintenance.
     package var hasMaintenanceConditions: Bool {
         get { storage[0].hasMaintenanceConditions }
         _modify { yield &storage[0].hasMaintenanceConditions }
@@ -129,8 +130,8 @@ package struct Node: Hashable, Sendable {
         get { storage[0].features }
         _modify { yield &storage[0].features }
     }
-    /// The names of extended resources that only limit a count, and do not stand for devices. They are available
-    /// without a device plugin.
+    /// The names of the node's extended resources that are only counters, and do not stand for real devices. A node
+    /// offers these resources without a device plugin.
     package var limits: Set<String> {
         get { storage[0].limits }
         _modify { yield &storage[0].limits }

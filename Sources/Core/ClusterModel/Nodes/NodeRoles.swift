@@ -6,7 +6,8 @@ struct NodeRoles: OptionSet {
     static let apiServer = NodeRoles(rawValue: 1)
     /// The node runs an etcd member.
     static let etcdMember = NodeRoles(rawValue: 2)
-    /// The node runs an API server. It also runs etcd, unless other nodes are marked as etcd nodes.
+    /// The node has the general control-plane role. Evenkeel assumes that it runs an API server, and also etcd unless
+    /// other nodes are marked as etcd nodes.
     static let controlPlane = NodeRoles(rawValue: 5)
 
     fileprivate static let microK8s = "node.kubernetes.io/microk8s-controlplane"

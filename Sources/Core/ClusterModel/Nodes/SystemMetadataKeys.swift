@@ -4,9 +4,11 @@
 /// and the GPU operator.
 struct SystemMetadataKeys {
     private let prefixes: [String]
-    /// All keys in these domains and their subdomains match.
+    /// Domains such as `karpenter.sh`. Every key in one of these domains, or in a subdomain, counts as set by the
+    /// system and not by a user.
     private var domains: [String] = []
-    /// A key matches if one of the dot-separated parts of its domain is in this set.
+    /// Single words of domain names. A key counts as set by the system if one of the dot-separated words of its domain
+    /// is in this set.
     private var domainParts: Set<Substring> = []
 
     func contains(_ key: String) -> Bool {

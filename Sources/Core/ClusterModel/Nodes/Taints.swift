@@ -25,7 +25,7 @@ package struct Taint: Hashable, Sendable, Codable {
 
 /// A toleration, which lets a pod run on a tainted node.
 package struct Toleration: Hashable, Sendable {
-    /// Nil tolerates every key (only with `exists`).
+    /// The taint key that is tolerated. Nil tolerates every key, and is only valid with the operator `Exists`.
     package var key: String?
     package var exists: Bool
     package var value: String

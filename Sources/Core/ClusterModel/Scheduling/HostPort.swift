@@ -3,7 +3,7 @@ package struct HostPort: Hashable, Sendable {
     package var port: Int
     /// `TCP`, `UDP` or `SCTP`.
     package var `protocol`: String
-    /// `0.0.0.0` means every address.
+    /// The `hostIP` to which the port is bound. `0.0.0.0` means every address of the node.
     package var address: String
 
     package init(port: Int, protocol: String = "TCP", address: String = "0.0.0.0") {

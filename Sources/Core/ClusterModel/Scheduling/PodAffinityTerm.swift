@@ -1,10 +1,10 @@
 /// A term of required pod affinity or anti-affinity. Selects pods that must, or must not, run in the same topology
 /// domain.
 ///
-/// `matchLabelKeys` and `mismatchLabelKeys` need no property here. For pods, the API server merges them into the
-/// selector. For pod templates, Evenkeel merges them while decoding.
+/// This type has no properties for `matchLabelKeys` and `mismatchLabelKeys`, because both are already merged into
+/// `selector`. The API server merges them for pods, and Evenkeel merges them when it decodes a pod template.
 package struct PodAffinityTerm: Hashable, Sendable {
-    /// Nil selects no pod.
+    /// The term's `labelSelector`. Nil selects no pod.
     package var selector: LabelSelector?
     /// The namespaces of the selected pods. If the pod spec names none, Evenkeel inserts the pod's own namespace while
     /// decoding.
@@ -26,7 +26,9 @@ package struct PodAffinityTerm: Hashable, Sendable {
         self.topologyKey = topologyKey
     }
 
-    /// - Parameter namespaces: the labels of all namespaces by name.
+    /// True if the affinity term selects the pod, by the pod's labels and namespace.
+    ///
+    /// - Parameter labels: the labels of all namespaces, by namespace name.
     package func selects(_ pod: Pod, namespaces labels: [String: Labels]) -> Bool {
         guard let selector, selector.matches(pod.labels) else { return false }
         if namespaces.contains(pod.id.namespace) { return true }

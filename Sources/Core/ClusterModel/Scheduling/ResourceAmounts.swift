@@ -1,10 +1,10 @@
 /// Amounts of resources, such as a node's allocatable or a pod's requests.
 package struct ResourceAmounts: Hashable, Sendable {
-    /// Thousandths of a core.
+    /// CPU, in millicores.
     package var cpu: Int64
-    /// Bytes.
+    /// Memory, in bytes.
     package var memory: Int64
-    /// Bytes.
+    /// Ephemeral storage, in bytes.
     package var ephemeralStorage: Int64
     /// The number of pods.
     package var pods: Int64
@@ -27,7 +27,7 @@ package struct ResourceAmounts: Hashable, Sendable {
         self.extended = extended
     }
 
-    /// Adds with saturation, so that huge amounts cannot crash the program.
+    /// Adds the amounts. A sum that would overflow is clamped, so that huge amounts cannot crash the program.
     package static func + (left: ResourceAmounts, right: ResourceAmounts) -> ResourceAmounts {
         var sum = left
         sum += right
@@ -54,7 +54,7 @@ package struct ResourceAmounts: Hashable, Sendable {
         }
     }
 
-    /// The larger of each amount.
+    /// Returns, for each resource, the larger of this amount and the amount in `other`.
     package func maximum(_ other: ResourceAmounts) -> ResourceAmounts {
         var result = self
         result.change(by: other, max)
@@ -93,7 +93,10 @@ package struct ResourceAmounts: Hashable, Sendable {
         package var free: Int64
     }
 
-    /// - Parameter change: Combines two amounts. It must return the first amount if the second is 0.
+    /// Combines each amount with the amount of the same resource in `other`, for example by adding them.
+    ///
+    /// - Parameter change: Combines two amounts. It must return the first amount if the second is 0, because it is not
+    ///   called for extended resources that `other` lacks.
     @inline(__always)
     private mutating func change(by other: ResourceAmounts, _ change: (Int64, Int64) -> Int64) {
         cpu = change(cpu, other.cpu)
@@ -106,9 +109,8 @@ package struct ResourceAmounts: Hashable, Sendable {
 }
 
 extension ResourceAmounts {
-    /// Adds one entry of a Kubernetes resource list (`requests`, `allocatable`).
-    ///
-    /// - Returns: false where the quantity cannot be read.
+    /// Sets the amount of one resource from an entry of a Kubernetes resource list, such as `requests` or
+    /// `allocatable`. Returns false if the quantity cannot be parsed.
     package mutating func set(_ name: String, quantity: String) -> Bool {
         let amount = name == "cpu" ? QuantityParser.milli(quantity) : QuantityParser.units(quantity)
         guard let amount else { return false }

@@ -7,14 +7,14 @@ package struct SchedulingRequirements: Hashable, Sendable {
     /// The required node affinity: a node must match at least one of these `nodeSelectorTerms`. Empty means no node
     /// affinity.
     package var nodeAffinity: [NodeSelectorTerm]
-    /// Nil if taints do not apply to the pod.
+    /// The pod's tolerations. Nil if the taints of nodes are to be ignored.
     package var tolerations: [Toleration]?
     /// Labels that the node must have for a topology spread, whatever their values.
     package var topologyKeys: [String]
     package var features: [String]
     package var images = ImageRequirements()
-    /// The node affinity and topology of the pod's volumes, without names or other details. Volumes that every node can
-    /// reach are omitted.
+    /// The node affinity and the zone labels of the pod's volumes. All other details of the volumes, such as their
+    /// names, are removed. Volumes that every node can reach are omitted.
     package var volumes: [Volume] = []
 
     package init(of pod: Pod) {
@@ -31,7 +31,8 @@ package struct SchedulingRequirements: Hashable, Sendable {
         self.volumes = volumes.compactMap(\.nodeConstraints)
     }
 
-    /// The requirements that a node must meet to be included when the skew of a topology spread constraint is computed.
+    /// Creates the requirements that decide which nodes count for a topology spread constraint. Only nodes that meet
+    /// them are included when the skew is computed.
     package init(of spread: TopologySpread, in pod: Pod) {
         self.init(of: pod)
         topologyKeys = Set(topologyKeys).sorted()

@@ -1,4 +1,4 @@
-/// Identifiers are written as the text a person would type.
+/// Encodes identifiers as the text that a user would type, such as `NAMESPACE/NAME`.
 extension PodID: Codable {
     package init(from decoder: any Decoder) throws {
         let container = try decoder.singleValueContainer()

@@ -22,7 +22,7 @@ extension Instant {
         self.init(milliseconds: (seconds + time.0 * 3600 + time.1 * 60 + time.2) * 1000)
     }
 
-    /// The inverse of `civil(fromDays:)` for years from 1 on.
+    /// Converts a date to the number of days since 1970-01-01, for years from 1 on. The inverse of `civil(fromDays:)`.
     private static func days(toYear year: Int64, month: Int64, day: Int64) -> Int64 {
         let shifted = month <= 2 ? year - 1 : year
         let era = shifted / 400

@@ -33,7 +33,7 @@ extension Duration {
         components.seconds * 1000 + components.attoseconds / 1_000_000_000_000_000
     }
 
-    /// Seconds with their fraction.
+    /// The duration in seconds, including the fraction of a second.
     package var seconds: Double { Double(milliseconds) / 1000 }
 }
 
@@ -70,7 +70,7 @@ extension Instant: CustomStringConvertible {
 }
 
 extension Int64 {
-    /// Divides and rounds down, also below zero.
+    /// Divides and rounds toward negative infinity. Swift's `/` would round a negative result toward zero.
     package func floored(by divisor: Int64) -> Int64 {
         let quotient = self / divisor
         return self % divisor < 0 ? quotient - 1 : quotient

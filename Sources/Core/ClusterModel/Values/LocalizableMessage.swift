@@ -1,11 +1,11 @@
-/// A text for the user that keeps its arguments separate from its fixed words. This allows grouping and translating
-/// messages.
+/// A message for the user that keeps its arguments, such as pod names, separate from its fixed words. So messages with
+/// the same fixed words can be grouped and translated.
 ///
-/// For example, `"\(pod) has no controller"` has the `id` `… has no controller`.
+/// For example, the message `"\(pod) has no controller"` has the fixed words `… has no controller`, which are its `id`.
 package struct LocalizableMessage: Sendable {
     /// An interpolated argument.
     package indirect enum InterpolatedArgument: Sendable {
-        /// A name or a number.
+        /// An argument that is inserted into the message as it is, such as a pod name or a number.
         case name(String)
         case message(LocalizableMessage)
         /// A command for the user to type.
@@ -70,7 +70,7 @@ extension LocalizableMessage: ExpressibleByStringInterpolation {
 
         package mutating func appendLiteral(_ text: String) { message.literals[message.literals.count - 1] += text }
 
-        /// A name or a number.
+        /// Appends an argument that is inserted into the message as it is, such as a pod name or a number.
         package mutating func appendInterpolation(_ name: some CustomStringConvertible) { append(.name("\(name)")) }
         package mutating func appendInterpolation(_ message: LocalizableMessage) { append(.message(message)) }
 

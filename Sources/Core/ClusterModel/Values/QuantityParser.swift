@@ -3,10 +3,12 @@
 /// The grammar is from `apimachinery/pkg/api/resource/quantity.go`. Fractions round up, as in the scheduler. Values
 /// beyond 64 bits are clamped.
 package enum QuantityParser {
-    /// The value in thousandths (millicores for CPU), or nil where the text is no quantity.
+    /// Parses a Kubernetes quantity, and returns its value in thousandths (millicores for CPU). Nil if the text is not
+    /// a quantity.
     package static func milli(_ text: some StringProtocol) -> Int64? { scaled(text, byThousands: 1) }
 
-    /// The value in whole units (bytes for memory), or nil where the text is no quantity.
+    /// Parses a Kubernetes quantity, and returns its value in whole units (bytes for memory). Nil if the text is not a
+    /// quantity.
     package static func units(_ text: some StringProtocol) -> Int64? { scaled(text, byThousands: 0) }
 
     private static func scaled(_ text: some StringProtocol, byThousands thousands: Int) -> Int64? {
@@ -53,7 +55,8 @@ private struct QuantityNumber {
         if !seenDigit { return nil }
     }
 
-    /// Appends a nonzero digit and the zeros before it. Trailing zeros go into the exponent instead.
+    /// Appends a nonzero digit to the number, after the `zeros` zero digits that precede it in the text. Zeros at the
+    /// very end of a number are never appended; they increase the exponent instead.
     private mutating func add(_ digit: UInt8, after zeros: Int) {
         for next in repeatElement(UInt8(0), count: digits == 0 ? 0 : zeros) + [digit] {
             if digits < Self.limit {
@@ -65,7 +68,8 @@ private struct QuantityNumber {
         }
     }
 
-    /// Multiplies by the suffix and by a power of ten. Rounds up, and clamps to `Int64.max`.
+    /// Multiplies the number by the value of its suffix, such as `Gi`, and by 10 to the power of `ten`. Rounds up, and
+    /// clamps to `Int64.max`.
     func times(_ unit: QuantitySuffix, ten: Int) -> Int64 {
         if digits == 0 { return 0 }
         let power = exponent + unit.ten + ten
@@ -115,7 +119,8 @@ private struct QuantitySuffix {
         }
     }
 
-    /// Parses an exponent such as `e3`. Huge exponents are clamped, because they all give the same result.
+    /// Parses an exponent such as `e3`. A huge exponent is clamped. That does not change the result, because the
+    /// quantity is rounded and clamped to 64 bits anyway.
     private static func exponent(_ text: ArraySlice<UInt8>) -> Int? {
         guard text.first == UInt8(ascii: "e") || text.first == UInt8(ascii: "E") else { return nil }
         var digits = text.dropFirst()

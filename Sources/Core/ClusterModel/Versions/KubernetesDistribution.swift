@@ -25,11 +25,12 @@ extension Version {
     /// <https://docs.k0sproject.io/stable/version-skew-policy/>.
     package var isK0s: Bool { distribution == .k0s }
 
-    /// Whether `target` is a release of another distribution. A target without a suffix fits any distribution.
+    /// True if this version cannot be upgraded to `target`, because `target` belongs to another distribution. For
+    /// example, `+k3s1` cannot become `+rke2r1`. A target without a suffix fits any distribution.
     package func cannotBecome(_ target: Version) -> Bool { target.distribution.map { $0 != distribution } ?? false }
 
-    /// The version that a kubelet reports after an upgrade from `earlier` to this version. Keeps the old distribution
-    /// suffix if this version has none.
+    /// Returns the version that a kubelet reports after an upgrade from `earlier` to this version. If this version has
+    /// no suffix, the distribution suffix of `earlier`, such as `+k3s`, is kept.
     package func keepingDistribution(_ earlier: Version?) -> Version {
         guard suffix.isEmpty, let distribution = earlier?.distribution else { return self }
         return Version(major: major, minor: minor, patch: patch, suffix: distribution.rawValue)
@@ -37,7 +38,8 @@ extension Version {
 }
 
 extension Node {
-    /// Detects Talos from the OS image, because its kubelet version has no suffix.
+    /// True if the node runs Talos. This is detected from the OS image, because the kubelet version of Talos has no
+    /// suffix.
     package var isTalos: Bool { systemImage.hasPrefix("Talos") }
 
     /// The folder with the static pod manifests of the control plane. Nil if the user cannot edit such a folder.

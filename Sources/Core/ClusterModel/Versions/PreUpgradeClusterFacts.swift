@@ -1,21 +1,24 @@
 /// Facts about a cluster that only the checks before an upgrade need.
 package struct PreUpgradeClusterFacts: Hashable, Sendable {
-    /// The kinds of upgrade check data that need an extra API request. The raw values are stored in snapshots.
+    /// The kinds of data for the upgrade checks that Evenkeel must fetch with an extra API request. The raw values are
+    /// stored in snapshots.
     package enum ExtraAPIQuery: String, Hashable, Sendable, CaseIterable {
         case requestedAPIs, configuration
     }
 
-    /// The component arguments that some Kubernetes release removes or restricts.
+    /// The flags and configuration values of Kubernetes components in this cluster that some Kubernetes release removes
+    /// or restricts.
     package var arguments: [ComponentArgument] = []
     /// The nodes whose kubelet arguments were read over SSH.
     package var inspectedNodes: Set<String> = []
-    /// The add-ons whose maintainers publish the supported Kubernetes versions, with one entry for each running
-    /// release.
+    /// The add-ons in the cluster, with one entry for each installed version. Includes only add-ons whose maintainers
+    /// publish which Kubernetes versions they support.
     package var addOns: [RunningAddOn] = []
     /// The features that some Kubernetes release no longer supports, each with the objects that use it. The keys are
     /// feature names from Evenkeel's table of Kubernetes releases.
     package var uses: [String: Set<String>] = [:]
-    /// API versions that some release removes, with the objects that were written in that version.
+    /// The API versions that some Kubernetes release removes, each with the objects that clients have written in that
+    /// API version.
     package var writtenAPIs: [APIVersion: Set<String>] = [:]
     /// The deprecated APIs that clients have used. Empty unless Evenkeel has fetched this list from the API server.
     package var deprecatedAPIs: [DeprecatedAPI] = []

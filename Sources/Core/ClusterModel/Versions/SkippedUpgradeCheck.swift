@@ -1,6 +1,6 @@
 /// A check that was skipped because Evenkeel could not read the data for it. Both plans and `doctor` report it.
 package struct SkippedUpgradeCheck: Hashable, Sendable {
-    /// Names the check and the reason.
+    /// A message for the user that says which check was skipped, and why.
     package var message: LocalizableMessage
     package var fix: LocalizableMessage
 

@@ -2,7 +2,7 @@
 package struct Version: Hashable, Sendable, Comparable, CustomStringConvertible {
     package var major: Int
     package var minor: Int
-    /// Nil where only a minor is named (`1.36`).
+    /// The patch number. Nil if the version names only a minor release, such as `1.36`.
     package var patch: Int?
     /// The text after the number, such as `+rke2r1`, `-eks-036c24b` or `-rc.1`. Usually empty.
     package var suffix: String
@@ -32,8 +32,9 @@ package struct Version: Hashable, Sendable, Comparable, CustomStringConvertible 
         (patch.map { "v\(major).\(minor).\($0)" } ?? "v\(major).\(minor)") + suffix
     }
 
-    /// Orders by version number, then by pre-release, then by the release number of the same vendor. Other suffixes are
-    /// ignored.
+    /// Orders versions by their number. For equal numbers, a pre-release such as `-rc.1` comes before the final
+    /// release. Builds of the same vendor are ordered by their build number, so `+k3s1` comes before `+k3s2`. Other
+    /// suffixes are ignored.
     package static func < (left: Version, right: Version) -> Bool {
         let (one, other) = ((left.major, left.minor, left.patch ?? 0), (right.major, right.minor, right.patch ?? 0))
         if one != other { return one < other }
@@ -49,12 +50,13 @@ package struct Version: Hashable, Sendable, Comparable, CustomStringConvertible 
             return false
         }
         if target.patch != nil, preRelease != target.preRelease { return false }
-        // A k0s kubelet omits the release number: it reports `+k0s` for `+k0s.1`.
+        // The suffix may also match without its build number. A k0s kubelet reports only `+k0s`, even if the installed
+        // release is `+k0s.1`.
         return target.suffix.isEmpty || suffix == target.suffix
             || !suffix.isEmpty && target.suffix.hasPrefix("\(suffix).")
     }
 
-    /// True if this is `target`, or a later patch of it.
+    /// True if this version is `target`, or a later patch release of the same minor version.
     package func reaches(_ target: Version) -> Bool {
         satisfies(target)
             || (major, minor) == (target.major, target.minor) && target < self && !cannotBecome(target)

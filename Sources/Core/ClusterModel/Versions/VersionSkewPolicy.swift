@@ -35,7 +35,7 @@ package struct VersionSkewPolicy: Hashable, Sendable {
         }
     }
 
-    /// How many minors a plan lets workers fall behind the control plane.
+    /// How many minor versions a plan lets workers fall behind an API server whose minor version is `minor`.
     package func plannedLag(ofServer minor: Int) -> Int { workersMaySkipMinors ? allowedLag(ofServer: minor) : 1 }
 
     /// The rules of upstream Kubernetes, used for unknown distributions.
@@ -46,30 +46,32 @@ package struct VersionSkewPolicy: Hashable, Sendable {
     private static let kubeadm = VersionSkewPolicy(name: "kubeadm", workersMaySkipMinors: false, lag: .ofKubeadm)
 
     private static let all = [
-        // <https://docs.k3s.io/upgrades/manual>
+        // The upgrade rules of k3s are from <https://docs.k3s.io/upgrades/manual>.
         VersionSkewPolicy(name: "k3s", workersMaySkipMinors: false, detection: .suffix("+k3s")),
-        // <https://docs.rke2.io/upgrades/manual>
+        // The upgrade rules of RKE2 are from <https://docs.rke2.io/upgrades/manual>.
         VersionSkewPolicy(name: "RKE2", workersMaySkipMinors: false, detection: .suffix("+rke2r")),
-        // <https://docs.k0sproject.io/stable/version-skew-policy/>
+        // The upgrade rules of k0s are from <https://docs.k0sproject.io/stable/version-skew-policy/>.
         VersionSkewPolicy(name: "k0s", workersMaySkipMinors: false, lag: .at(1), detection: .suffix("+k0s")),
-        // <https://github.com/siderolabs/go-kubernetes/blob/main/kubernetes/upgrade/path.go>
+        // The upgrade rules of Talos are from
+        // <https://github.com/siderolabs/go-kubernetes/blob/main/kubernetes/upgrade/path.go>.
         VersionSkewPolicy(name: "Talos", workersMaySkipMinors: false, lag: .at(1), detection: .system("Talos")),
-        // Workers may skip the odd minors: openshift/openshift-docs, control-plane-only-update.adoc.
+        // In OpenShift, workers may skip the odd-numbered minor versions. Source: `control-plane-only-update.adoc` in
+        // openshift/openshift-docs.
         VersionSkewPolicy(
             name: "OpenShift",
             workersMaySkipMinors: true,
             lag: .at(2),
             detection: .label("node.openshift.io/os_id")
         ),
-        // <https://discuss.kubernetes.io/t/upgrading-a-microk8s-cluster/18239>
+        // The upgrade rules of MicroK8s are from <https://discuss.kubernetes.io/t/upgrading-a-microk8s-cluster/18239>.
         VersionSkewPolicy(name: "MicroK8s", workersMaySkipMinors: false, detection: .label("microk8s.io/cluster")),
-        // <https://kops.sigs.k8s.io/operations/updates_and_upgrades/>
+        // The upgrade rules of kops are from <https://kops.sigs.k8s.io/operations/updates_and_upgrades/>.
         VersionSkewPolicy(name: "kops", workersMaySkipMinors: false, detection: .label("kops.k8s.io/instancegroup")),
-        // <https://docs.aws.amazon.com/eks/latest/userguide/update-cluster.html>
+        // The upgrade rules of EKS are from <https://docs.aws.amazon.com/eks/latest/userguide/update-cluster.html>.
         VersionSkewPolicy(name: "EKS", workersMaySkipMinors: true, detection: .suffix("-eks-")),
-        // <https://cloud.google.com/kubernetes-engine/versioning>
+        // The upgrade rules of GKE are from <https://cloud.google.com/kubernetes-engine/versioning>.
         VersionSkewPolicy(name: "GKE", workersMaySkipMinors: true, lag: .at(2), detection: .suffix("-gke.")),
-        // <https://learn.microsoft.com/azure/aks/upgrade-aks-control-plane>
+        // The upgrade rules of AKS are from <https://learn.microsoft.com/azure/aks/upgrade-aks-control-plane>.
         VersionSkewPolicy(name: "AKS", workersMaySkipMinors: true, detection: .label("kubernetes.azure.com/cluster")),
     ]
 

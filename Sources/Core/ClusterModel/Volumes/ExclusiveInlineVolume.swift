@@ -1,5 +1,5 @@
-/// An inline disk that only one pod on a node may use, unless all pods only read it (scheduler plugin
-/// VolumeRestrictions).
+/// A disk that is named directly in a pod spec, without a claim. Two pods on one node may use the same disk only if
+/// both mount it read-only (scheduler plugin VolumeRestrictions).
 package struct ExclusiveInlineVolume: Hashable, Sendable {
     /// The disk's type and identifier, such as `iscsi iqn.2026-01.example:san`.
     package var name: String

@@ -26,7 +26,8 @@ package struct Volume: Hashable, Sendable {
         /// The PersistentVolumeClaim is being deleted. It disappears when its last pod is gone, usually together with
         /// its data.
         case claim
-        /// The PersistentVolume is being deleted. After the pod leaves, no node attaches it again.
+        /// The PersistentVolume is being deleted. Once the pod has left its node, the volume cannot be attached to any
+        /// node again.
         case volume
     }
 
@@ -34,7 +35,8 @@ package struct Volume: Hashable, Sendable {
     package var binding: Binding
     /// The volume's required node affinity. At least one term must match. Empty means no constraint.
     package var nodeAffinity: [NodeSelectorTerm]
-    /// The volume's own zone and region labels: a node's label must have one of the values.
+    /// The zone and region labels of the PersistentVolume. For each label key, a node that uses the volume must have
+    /// one of the listed values.
     package var topology: [String: Set<String>]
     /// True if the volume attaches to one node at a time (`ReadWriteOnce`, `ReadWriteOncePod`). Its pods must share a
     /// node.
@@ -52,8 +54,8 @@ package struct Volume: Hashable, Sendable {
     /// True if the claim allows several nodes to write at once (`ReadWriteMany`).
     package var isForManyNodes = true
     package var deletion: PendingDeletion?
-    /// The storage capacity in bytes that the volume needs on its node, if the volume is not provisioned yet. The keys
-    /// come from `capacityKey(of:for:)`. Empty if the driver reports no capacity.
+    /// The storage capacity in bytes that the volume will need on its node, if the volume is not provisioned yet. Each
+    /// key names a CSI driver and a StorageClass; see `capacityKey(of:for:)`. Empty if the driver reports no capacity.
     package var requiredCapacity: [String: Int64] = [:]
 
     package init(

@@ -16,8 +16,8 @@ extension Cluster {
         }
     }
 
-    /// A copy of the cluster that adds each workload whose pods are in the snapshot, but whose own object is not. The
-    /// replica count of such a workload is its current number of pods.
+    /// A copy of the cluster with an entry for each workload that is known only from its pods. The snapshot lacks the
+    /// object of such a workload, so its current number of pods is used as its replica count.
     package var countingUnreadWorkloads: Cluster {
         var counts: [WorkloadID: Int] = [:]
         for row in templateRanges {

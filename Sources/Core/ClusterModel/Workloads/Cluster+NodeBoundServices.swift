@@ -17,8 +17,9 @@ extension Cluster {
     /// The services that run as DaemonSets or static pods on several nodes, but not on all, such as an ingress
     /// controller. Includes ``longhorn``.
     ///
-    /// Pods on more than half of the nodes count as node agents and are left out, unless they receive external traffic.
-    /// A DaemonSet that serves no clients is also left out, unless a PDB covers it.
+    /// Node agents, such as log collectors, are left out. Pods count as node agents if they run on more than half of
+    /// the nodes and receive no external traffic. A DaemonSet that serves no clients is included only if a PDB covers
+    /// it.
     package var nodeBoundServices: [NodeBoundService] { allNodeBoundServices.filter { $0.nodes.count > 1 } }
 
     /// The services whose pods a drain does not evict (DaemonSets or static pods), and that run on a single node. Such
@@ -28,8 +29,9 @@ extension Cluster {
             $0.nodes.count == 1 && ($0.pod.isMirror || receivesExternalTraffic($0.pod))
         }
         guard singleNode.contains(where: \.pod.isMirror) else { return singleNode }
-        // Skip static pods on control-plane nodes, because the control plane is checked separately. If the cluster has
-        // only one worker, skip its static pods too: they are usually just the worker's proxy to the API server.
+        // Some static pods do not count as services. Skip those on control-plane nodes, because the control plane is
+        // checked separately. If the cluster has only one worker, skip its static pods too: they are usually just the
+        // worker's proxy to the API server.
         let controlPlane = controlPlane
         let workers = Set(nodes.map(\.name).filter { !controlPlane.contains($0) })
         return singleNode.filter { !$0.pod.isMirror || $0.nodes.isStrictSubset(of: workers) }
@@ -77,10 +79,11 @@ extension Cluster {
         return pod.hostPorts.contains { $0.port < 1024 } || pod.workload.map(exposedDaemonSets.contains) == true
     }
 
-    /// How many pods of this DaemonSet or static pod set may be down at once. Nil means no limit.
+    /// How many pods of this DaemonSet or set of static pods may be down at once. Nil means no limit.
     ///
-    /// If the pods have a PDB, the PDB gives the number, although a drain never evicts them. Without a PDB, more than
-    /// half of the pods must stay up if they serve clients: they may share the load, or need a quorum.
+    /// A drain never evicts these pods, but they are down while their node is down. So Evenkeel still respects their
+    /// PDB, if they have one. If they have no PDB but serve clients, more than half of them must stay up, because they
+    /// may share the load or need a quorum.
     private func maxUnavailable(of members: [Int]) -> Int? {
         let first = pods[members[0]]
         let count = ReplicaCount(desired: members.count, healthy: members.count { pods[$0].isHealthy })
@@ -95,9 +98,9 @@ extension Cluster {
 }
 
 extension Pod {
-    /// True if the pod uses the host network, and has a node selector for more than OS and architecture. Such a pod
-    /// probably serves clients even without a declared port, as keepalived does. Node agents select only by OS or
-    /// architecture.
+    /// True if the pod uses the host network, and its node selector has other labels than OS and architecture. Such a
+    /// pod probably serves clients even without a declared port, as keepalived does. A mere node agent, such as a log
+    /// collector, selects nodes only by OS or architecture.
     fileprivate var usesHostNetworkOnSelectedNodes: Bool {
         isInHostNetwork
             && nodeSelector.keys.contains { !$0.hasSuffix("kubernetes.io/os") && !$0.hasSuffix("kubernetes.io/arch") }

@@ -1,7 +1,8 @@
 /// Limits on evictions that apply even if the PDB allows more.
 extension Cluster {
-    /// How many healthy pods of the workload must remain during evictions. A majority must remain if the pods may form
-    /// a quorum. One must remain if they serve an admission webhook that a drain needs.
+    /// Returns how many pods of the workload must stay healthy during evictions, even if its PDB requires fewer. If the
+    /// pods may form a quorum, a majority must stay. If they serve an admission webhook that a drain needs, one pod
+    /// must stay.
     ///
     /// - Parameter pod: Any pod of the workload.
     package func podsToKeep(besides pod: Pod) -> Int {
@@ -10,8 +11,9 @@ extension Cluster {
         return webhooks.contains { !$0.scope.isEmpty && $0.isServed(by: pod) } ? 1 : 0
     }
 
-    /// Returns how many pods may be evicted at once. Starts from the number that the PDB allows, and lowers it so that
-    /// `podsToKeep` healthy pods remain. Never lowers it below one.
+    /// Returns how many pods of a workload may be evicted at once. `allowed` is the number that the PDB allows. That
+    /// number is lowered if the workload needs more healthy pods, for example for a quorum (see `podsToKeep`). It is
+    /// never lowered below one.
     package func maxConcurrentEvictions(_ allowed: Int, of healthy: Int, like pod: Pod) -> Int {
         allowed < 2 ? allowed : min(allowed, max(1, healthy - podsToKeep(besides: pod)))
     }

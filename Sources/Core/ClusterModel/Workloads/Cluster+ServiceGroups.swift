@@ -2,8 +2,9 @@
 /// share a single limit. With one limit each, all could be down at once: for example three StatefulSets with one pod
 /// each.
 extension Cluster {
-    /// The workload under whose name Evenkeel tracks the default disruption limit, which applies to workloads without a
-    /// PDB. If several workloads share one limit, this is the first of them. Otherwise it is the workload itself.
+    /// Returns the workload that identifies a shared disruption limit. Evenkeel applies its own limit to workloads
+    /// without a PDB, and workloads that form one service share one limit. The first of these workloads identifies the
+    /// limit. A workload that shares no limit is returned itself.
     package func defaultBudgetOwner(of workload: WorkloadID) -> WorkloadID {
         serviceGroups.isEmpty ? workload : serviceGroups[workload]?.first ?? workload
     }
@@ -32,8 +33,9 @@ extension Cluster {
         return groups(ledBy: leaders, healthyPods)
     }
 
-    /// Counts the pod groups of a LeaderWorkerSet, using the numbers in `healthyPods`. The workers of each group form a
-    /// StatefulSet that is named after the group's leader pod.
+    /// Counts the desired and the fully healthy pod groups of a LeaderWorkerSet. `healthyPods` has the number of
+    /// healthy pods of each workload. The workers of each group form a StatefulSet that is named after the group's
+    /// leader pod.
     fileprivate func groups(ledBy leaders: WorkloadID, _ healthyPods: [WorkloadID: Int]) -> ReplicaCount? {
         guard groupLeaders.contains(leaders), let wanted = workloads[leaders]?.replicas else { return nil }
         let whole = (0..<wanted).count { number in

@@ -1,12 +1,13 @@
-/// A component that a drain depends on: a scheduler, a controller, a CSI controller, or an operator that relaxes its
-/// PDBs.
+/// A cluster component that must work for a drain to succeed. Examples are a scheduler, a workload controller, a CSI
+/// controller, or a Kubernetes operator that relaxes its PDBs for a drain.
 package struct DrainDependency: Hashable, Sendable {
-    /// The usual names of the component's workload or static pods. A Helm chart may prefix its release name.
+    /// The usual names of the component's workload or static pods. In a cluster, the name may have the name of a Helm
+    /// release as a prefix.
     private var names: [String]
     /// If this component is a Kubernetes operator that relaxes its PDBs for a drain: the operator's name. See
     /// `DisruptionBudget.ManagingOperator`.
     private var operatorName: String?
-    /// The kinds of controllers whose pods this component creates.
+    /// The workload kinds whose pods this component creates.
     private var kinds: Set<String>
     /// The name suffix of the CSI driver whose volumes this component attaches.
     private var driver: String?
@@ -78,12 +79,14 @@ package struct DrainDependency: Hashable, Sendable {
         uniquingKeysWith: { first, _ in first }
     )
 
-    /// The last word of each component name. Used to rule out other workloads quickly, because few of their names end
-    /// with one of these words.
+    /// The last dash-separated word of each known component name, such as `operator`. For speed: a workload whose name
+    /// ends with any other word is not a known component.
     private static let lastWords = Set(byName.keys.map { String($0[...].lastWord) })
 
-    /// - Parameter schedulers: The custom `schedulerName` values in use. A scheduler's workload usually has the same
-    ///   name.
+    /// Recognizes a known component or a custom scheduler by the name of its workload. Nil for any other workload.
+    ///
+    /// - Parameter schedulers: The custom `schedulerName` values that pods in the cluster use. The workload of a custom
+    ///   scheduler usually has the same name.
     fileprivate init?(_ workload: String, _ schedulers: Set<String>) {
         if let known = Self(workload: workload) {
             self = known
@@ -95,7 +98,8 @@ package struct DrainDependency: Hashable, Sendable {
         self.init(found, schedulerName: found)
     }
 
-    /// Recognizes a component by its workload name. Ignores a release or namespace prefix, and a version suffix.
+    /// Recognizes a known component by the name of its workload. Ignores a prefix, such as the name of a Helm release
+    /// or a namespace, and a version suffix such as `-v0.45.0`.
     private init?(workload: String) {
         let end = workload.range(ofVersion: "-v")
         var rest = end.map { workload[..<$0] } ?? workload[...]
@@ -136,7 +140,8 @@ extension Substring {
 }
 
 extension String {
-    /// The start of a trailing version, as in `operator-v0.45.0`. Nil if there is none.
+    /// Returns the index at which a version suffix begins, such as `-v0.45.0` in `operator-v0.45.0`. Nil if the name
+    /// has no such suffix.
     fileprivate func range(ofVersion beginning: String) -> String.Index? {
         guard let dash = utf8.lastIndex(of: UInt8(ascii: "-")), self[dash...].hasPrefix(beginning) else { return nil }
         return self[dash...].dropFirst(beginning.count).first?.isNumber == true ? dash : nil
@@ -150,7 +155,8 @@ package struct UnavailableDrainDependency: Hashable, Sendable {
     package let reason: LocalizableMessage
     package let fix: LocalizableMessage
 
-    /// Why the pod would not run again after its eviction. Nil if it does not need this component.
+    /// Returns the risk that the pod does not run again after its eviction, because this component is down. Nil if the
+    /// pod does not need this component.
     func risk(for pod: Pod, with volumes: [Volume]) -> EvictionRisk? {
         let loss: LocalizableMessage
         if component.isScheduler {

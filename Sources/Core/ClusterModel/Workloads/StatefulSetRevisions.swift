@@ -5,7 +5,7 @@ package struct StatefulSetRevisions: Hashable, Sendable {
     package var partition: Int?
     package var current = ""
     package var newest = ""
-    /// The first ordinal.
+    /// The ordinal of the StatefulSet's first pod (`spec.ordinals.start`).
     package var start = 0
 
     package init() {}
@@ -30,6 +30,7 @@ package struct StatefulSetRevisions: Hashable, Sendable {
 
     package func isNewest(_ revision: String) -> Bool { revision == newest }
 
-    /// True if some pods may be recreated from another revision.
+    /// True if the StatefulSet has two different revisions, so that an evicted pod may be recreated from a different
+    /// revision than its own.
     package var mayChangePods: Bool { !newest.isEmpty && newest != current }
 }

@@ -19,9 +19,9 @@ package struct WorkloadID: Hashable, Sendable, Comparable, CustomStringConvertib
 
     package var description: String { "\(kind) \(namespace)/\(name)" }
 
-    /// A service of Docker Swarm with a number of replicas.
+    /// The workload kind of a replicated Docker Swarm service.
     package static let serviceKind = "Service"
-    /// A Docker Swarm service that runs one task on each host.
+    /// The workload kind of a global Docker Swarm service, which runs one task on each host.
     package static let globalServiceKind = "GlobalService"
 
     package static func < (left: WorkloadID, right: WorkloadID) -> Bool {
@@ -36,7 +36,8 @@ package struct Workload: Hashable, Sendable {
     package var replicas: Int?
     /// Seconds a pod must be ready before it counts as available.
     package var minReadySeconds: Int
-    /// The nodes that this workload has locked in order to maintain them, as kured does before a reboot.
+    /// The nodes for which this workload holds a maintenance lock. For example, kured stores such a lock on its
+    /// DaemonSet before it reboots a node.
     package var lockedNodes: [String] = []
     /// True if a pod is stopped only after its replacement is healthy, so the workload loses no capacity.
     package var startsFirst = false
@@ -50,9 +51,10 @@ package struct Workload: Hashable, Sendable {
     package var owner: OwnerReference?
     /// The labels of the pod template. Set only for a workload that is scaled to zero.
     package var scaledToZeroLabels: Labels?
-    /// Set only for a StatefulSet whose pods may be recreated from another revision.
+    /// The revisions of a StatefulSet. Set only if an evicted pod may be recreated from a different revision than its
+    /// own.
     package var revisions: StatefulSetRevisions?
-    /// Set only for a Job that counts an evicted pod as failed.
+    /// The Job's number of failed pods and its `backoffLimit`. Set only for a Job that counts an evicted pod as failed.
     package var jobFailures: JobFailureCount?
 
     /// The key with which users ask that a pod is stopped only after its replacement is healthy. It is an annotation on
@@ -66,8 +68,8 @@ package struct Workload: Hashable, Sendable {
         self.minReadySeconds = minReadySeconds
     }
 
-    /// Builds a workload from the objects that it owns, such as ReplicaSets, and sums their replicas. Used for
-    /// workloads whose own object Evenkeel does not read.
+    /// Creates a workload from the objects that it owns, such as ReplicaSets, and sums their replicas. Used if Evenkeel
+    /// reads only those objects from the API, and not the workload object itself.
     package init(id: WorkloadID, parts: some Collection<Workload>) {
         let wanted = parts.reduce(0) { $0 + ($1.replicas ?? 0) }
         self.init(id: id, replicas: wanted, minReadySeconds: parts.map(\.minReadySeconds).max() ?? 0)

@@ -11,10 +11,11 @@ package struct WorkloadControllerBehavior: OptionSet, Sendable {
     static let recreates = Self(rawValue: 1)
     /// The controller keeps a number of replicas.
     static let replicates = Self(rawValue: 2)
-    /// The pods are interchangeable. The pods of a StatefulSet are not, because they may need a quorum.
+    /// The controller's pods are interchangeable, as in a Deployment. The pods of a StatefulSet are not treated as
+    /// interchangeable, because they may need a quorum.
     static let hasInterchangeablePods = Self(rawValue: 4)
-    /// The controller is known to have a replica count that a PDB can use. For other kinds, only the API server knows
-    /// whether they have one.
+    /// The controller is known to have a replica count, from which the disruption controller can compute a PDB's
+    /// expected pods. Without this flag, only the API server knows whether the controller has a replica count.
     static let isCountable = Self(rawValue: 8)
     /// `kubectl scale` changes the replica count.
     static let isScalable = Self(rawValue: 16)
@@ -22,10 +23,10 @@ package struct WorkloadControllerBehavior: OptionSet, Sendable {
     static let reusesNames = Self(rawValue: 32)
     /// The replacement pod starts while the old pod terminates.
     static let replacesAtOnce = Self(rawValue: 64)
-    /// The controller manages pods through ReplicaSets or ReplicationControllers, several during a rollout. Evenkeel
-    /// reads those objects, and not the controller's own object.
+    /// The controller manages its pods through ReplicaSets or ReplicationControllers, and has several of them during a
+    /// rollout. Evenkeel reads only those objects from the API, and not the controller object itself.
     static let rollsOut = Self(rawValue: 128)
-    /// Runs one pod on each node.
+    /// The controller runs one pod on each node, like a DaemonSet.
     static let coversNodes = Self(rawValue: 256)
     /// The controller creates its pod for one specific node, and again when that node returns.
     static let servesOneNode = Self(rawValue: 512)
@@ -43,7 +44,7 @@ package struct WorkloadControllerBehavior: OptionSet, Sendable {
         "StatefulSet": [.members, .isCountable, .reusesNames],
         "DaemonSet": [.recreates, .coversNodes],
         "Job": [.recreates, .runsToCompletion],
-        // Static pods belong to their node.
+        // The owner of a static pod is its Node object, so the pod exists for that one node only.
         "Node": .servesOneNode,
         // The controllers of Argo Rollouts and OpenShift.
         "Rollout": [.replicates, .hasInterchangeablePods, .isScalable, .rollsOut],
@@ -57,7 +58,7 @@ package struct WorkloadControllerBehavior: OptionSet, Sendable {
         "KafkaCluster": .members,
         "CouchbaseCluster": .members,
         "Cluster": .members,
-        // A controller of the Operator Lifecycle Manager.
+        // The Operator Lifecycle Manager recreates the pod of a CatalogSource.
         "CatalogSource": .recreates,
         // The listener pod of GitHub Actions runners only waits for CI jobs and executes none, so evicting it
         // interrupts no job.

@@ -25,6 +25,6 @@ extension LocalizableMessage {
         }
     }
 
-    /// The punctuation that may follow a name.
+    /// The punctuation marks that may directly follow an object name in a message. They are not part of the name.
     private static let ends: Set<Character> = [",", ":", ";", ")"]
 }

@@ -1,6 +1,7 @@
-/// The JSON form of a node's explanation (`evenkeel plan --explain NODE --output json`).
+/// The JSON output of `evenkeel plan --explain NODE --output json`, which explains why a node is in its wave.
 ///
-/// A forbidden earlier wave has `rule` and `why`. A possible one has `cost`, if that was computed.
+/// Each earlier wave has an entry. If the node cannot be drained in that wave, the entry has the keys `rule` and `why`.
+/// Otherwise the entry may have `cost`: how much the plan would grow.
 package struct NodeExplanationDocument: Hashable, Sendable, Encodable {
     struct AssignedWaveEntry: Hashable, Encodable {
         var wave: Int

@@ -19,7 +19,8 @@ struct PolicyEntry: Hashable, Codable {
         var reason: String
         /// When the waiver (the user's acceptance of a finding) expires, as an RFC 3339 time in UTC.
         var expires: String
-        /// If set, the waiver accepts a cordon on the node only if this user has set the cordon.
+        /// The user who has cordoned the node. If set, this waiver (an accepted finding) covers only a cordon that this
+        /// user has set.
         var cordonOwner: String?
     }
 
@@ -35,7 +36,7 @@ struct PolicyEntry: Hashable, Codable {
     var keepsJobs: Bool?
     /// Whether nodes of later waves get a taint that makes the scheduler prefer other nodes. A missing key means true.
     var steering: Bool?
-    /// If missing, pods are not rebalanced after the last wave.
+    /// Whether pods are moved from full nodes to emptier ones after the last wave. A missing key means false.
     var rebalance: Bool?
     var waivers: [WaiverEntry]?
 

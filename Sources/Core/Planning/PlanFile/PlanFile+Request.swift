@@ -5,9 +5,10 @@ import ClusterModel
 struct PlanRequestEntry: Hashable, Codable {
     var purpose: String
     var version: String?
-    /// The patch releases for intermediate minors.
+    /// For an upgrade over several minor versions: the patch release to use for each intermediate minor version.
     var via: [String]?
-    /// If true, workers skip minors although their distribution does not support this.
+    /// If true, workers may skip minor versions during the upgrade, even if their Kubernetes distribution does not
+    /// support skipping.
     var skipsMinors: Bool?
     var selector: LabelSelectorEntry
     var nodes: [String]?
@@ -20,7 +21,8 @@ struct PlanRequestEntry: Hashable, Codable {
     var skippedNodes: [String]?
     var step: TrialPhaseEntry?
 
-    /// The `step` key: the phase of an upgrade that can be rolled back. The phase is `trial`, `back` or `confirm`.
+    /// The `step` key of a plan file. It names the phase of an upgrade that can be rolled back: `trial` (test the new
+    /// version), `back` (roll back) or `confirm` (complete the upgrade).
     struct TrialPhaseEntry: Hashable, Codable {
         var kind: String
         var from: String

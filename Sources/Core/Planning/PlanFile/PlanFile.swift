@@ -22,7 +22,10 @@ package struct PlanFile: Hashable, Sendable, Codable {
     private var estimate: TimeEstimate?
     private var totals: PlanTotals
 
-    /// - Parameter hasMoves: If false, `moves` stays empty, for a writer that adds the moves itself.
+    /// Converts a plan into its JSON form.
+    ///
+    /// - Parameter hasMoves: If false, the `moves` list of each wave stays empty. The caller then writes the pod moves
+    ///   itself.
     package init(_ plan: Plan, hasMoves: Bool = true) {
         createdAt = plan.createdAt
         namesReplacedAt = plan.anonymizedAt
@@ -70,7 +73,8 @@ package struct PlanFile: Hashable, Sendable, Codable {
         playbook = try container.decodeIfPresent(EmbeddedPlaybook.self, forKey: .playbook)
         waves = try container.decode([WaveEntry].self, forKey: .waves)
         findings = try container.decodeIfPresent([FindingEntry].self, forKey: .findings) ?? []
-        // A handwritten plan may omit the keys for the lower bounds, the time estimate and the totals.
+        // The keys for the lower bounds (such as the minimum number of waves), the time estimate and the totals are
+        // optional. A handwritten plan may omit them.
         bounds =
             try container.decodeIfPresent(MinimumPlanCost.self, forKey: .bounds)
             ?? MinimumPlanCost(waves: 0, rounds: 0, evictions: 0)

@@ -1,8 +1,8 @@
 import ClusterModel
 
 extension DurationEstimates {
-    /// Estimates the duration of a run in which waves overlap. Each node starts as soon as the limit on nodes out of
-    /// service allows it.
+    /// Estimates the duration of a run in which waves overlap. A node then does not wait for the previous wave to
+    /// finish. It starts as soon as the policy allows one more node to be out of service.
     func overlap(of plan: Plan, lasting times: [TimeEstimate], in cluster: Cluster) -> TimeEstimate {
         let steps = steps(of: plan)
         let slow = LongGracePeriods(in: cluster, drainLimit: drainTimeout)
@@ -36,8 +36,9 @@ extension DurationEstimates {
         _ slow: LongGracePeriods
     ) -> TimeEstimate {
         let nodes = group.flatMap { wave, _ in
-            // Divide the wave's eviction rounds evenly among its nodes. When waves overlap, a node does not wait
-            // cordoned for the evictions of other nodes: it starts later instead.
+            // Estimate the drain time of one node by dividing the wave's rounds of evictions evenly among its nodes.
+            // When waves overlap, a node spends time only on its own evictions. It is not cordoned while it waits for
+            // the evictions of other nodes.
             var own = wave
             own.rounds = (wave.rounds + wave.nodes.count - 1) / max(1, wave.nodes.count)
             let drain = drain(of: own, policy: policy, in: cluster, slow: slow)
@@ -52,7 +53,8 @@ extension DurationEstimates {
         )
     }
 
-    /// The total time of the tasks on this many parallel slots. The longest task starts first, on the first free slot.
+    /// The time until all `tasks` are done, if `slots` tasks can run in parallel. Each task is given as its duration.
+    /// Longer tasks start first, each as soon as a slot is free.
     private static func makespan(of tasks: [Double], on slots: Int) -> Double {
         var ends = Array(repeating: 0.0, count: max(1, min(slots, tasks.count)))
         for task in tasks.sorted(by: >) {

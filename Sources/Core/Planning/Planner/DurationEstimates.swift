@@ -52,7 +52,8 @@ package struct DurationEstimates: Hashable, Sendable {
         self.maintenanceByNode = maintenanceByNode
     }
 
-    /// How many rounds of evictions fit into the drain timeout, if each round takes its worst-case time.
+    /// The maximum number of rounds of evictions that fit into the drain timeout, if each round takes its worst-case
+    /// time. In one round, as many pods are evicted as the PDBs allow, and their replacements become Ready.
     var maxRounds: Int { max(1, Int(min(drainTimeout / max(round.high, 1), 1000))) }
 
     /// Estimates the duration of the whole run. A wave takes as long as its slowest node. A canary wave (a small first
@@ -75,8 +76,8 @@ package struct DurationEstimates: Hashable, Sendable {
         return plan.waves.map { steps.estimate(of: $0, policy: policy, in: cluster, slow: slow) }
     }
 
-    /// The step durations that apply to this plan. If the plan removes a node and has no playbook, the maintenance time
-    /// is zero.
+    /// The estimated durations of the steps of a wave, adjusted for this plan. If the plan removes a node and has no
+    /// playbook, the maintenance step takes no time.
     func steps(of plan: Plan) -> DurationEstimates {
         var steps = self
         if plan.playbook == nil, !plan.request.returnsNodes {
@@ -121,8 +122,8 @@ package struct DurationEstimates: Hashable, Sendable {
     }
 }
 
-/// The termination times, in seconds, of pods with a grace period above 30 seconds. The estimate for a round of
-/// evictions already includes 30 seconds.
+/// The termination times, in seconds, of pods with a grace period above 30 seconds. Shorter grace periods are left out,
+/// because the estimated time for evicting a pod already includes 30 seconds.
 struct LongGracePeriods {
     private(set) var byPod: [PodID: Double] = [:]
     /// For each node: the longest grace period among its pods that are already terminating.

@@ -10,8 +10,8 @@ struct EarlierWaveCheck {
     private let controlPlane: ControlPlane
     private var wave: Wave { plan.waves[index] }
 
-    /// `index` is the index of the earlier wave to test. `plannedWave` is the index of the wave that drains the node in
-    /// the plan.
+    /// Prepares a test of whether the node `name` could be drained in the earlier wave at `index`. `plannedWave` is the
+    /// index of the wave in which the plan drains the node now.
     init(_ plan: Plan, at index: Int, adding name: String, from plannedWave: Int, in cluster: Cluster) {
         self.plan = plan
         self.index = index
@@ -23,8 +23,8 @@ struct EarlierWaveCheck {
 
     func verdict(computesCost: Bool) -> NodeExplanation.Verdict {
         if let (rule, why) = quickRejection { return .forbidden(by: rule, why: why) }
-        // Drop the moves whose target is the added node. That node is now drained in this wave, so those pods need new
-        // targets.
+        // The node `name` is being added to this wave, so it can no longer receive pods. Drop the pod moves that lead
+        // to this node. Those pods get new target nodes below.
         let kept = wave.moves.filter { $0.to != name }
         if let violation = firstViolation(moves: kept, asksForMoves: false) { return forbidden(by: violation) }
         let displaced = wave.moves.filter { $0.to == name }
@@ -37,7 +37,8 @@ struct EarlierWaveCheck {
         var moves = kept + found
         if rejection == nil, let violation = firstViolation(moves: moves) { rejection = forbidden(by: violation) }
         if let first = rejection {
-            // The wave fails with the existing pod targets. Try again with new targets for all pods of the wave.
+            // The enlarged wave is not valid while its pods keep their planned target nodes. Try again with new target
+            // nodes for all pods of the wave.
             guard let fresh = replannedMoves(), firstViolation(moves: fresh) == nil else { return first }
             moves = fresh
         }
@@ -46,8 +47,8 @@ struct EarlierWaveCheck {
 
     private var nodes: [String] { wave.nodes + [name] }
 
-    /// The plan request for this wave. In an upgrade over several minor versions, it covers only the version step that
-    /// the wave belongs to.
+    /// The plan request, adjusted for this wave. In an upgrade over several minor versions, the target is the version
+    /// that this wave installs, and not the final version.
     private var request: PlanRequest {
         var waveRequest = plan.request
         if let version = wave.version { waveRequest.purpose = .upgrade(to: version) }
@@ -69,8 +70,8 @@ struct EarlierWaveCheck {
         return nil
     }
 
-    /// The reason why the node cannot join the earlier wave, if the wave would then mix a control-plane node with other
-    /// nodes.
+    /// The reason why the node cannot join the earlier wave, if a control-plane node would then share the wave with
+    /// other nodes. A control-plane node must be drained alone.
     private var controlPlaneRejection: String? {
         let member = wave.nodes.first(where: controlPlane.contains)
         switch (controlPlane.contains(name), member) {
@@ -81,9 +82,9 @@ struct EarlierWaveCheck {
         }
     }
 
-    /// The first violation that the verifier finds in the wave with the node added.
+    /// Adds the node to the earlier wave, runs the plan verifier on that wave, and returns the first violation.
     ///
-    /// - Parameter asksForMoves: Whether a pod without a move counts as a violation.
+    /// - Parameter asksForMoves: If true, an evicted pod that has no entry in `moves` is a violation.
     private func firstViolation(moves: [PlannedPodMove], asksForMoves: Bool = true) -> PlanViolation? {
         var trial = plan
         trial.request = request
@@ -101,7 +102,8 @@ struct EarlierWaveCheck {
         .forbidden(by: violation.blockingRule, why: violation.text)
     }
 
-    /// Plans new moves for all pods of the enlarged wave. Nil if the nodes do not fit into one wave.
+    /// Finds new target nodes for all pods of the earlier wave, including the pods of the added node. Nil if all these
+    /// nodes cannot be drained in one wave.
     private func replannedMoves() -> [PlannedPodMove]? {
         let fresh = planned(nodes, in: cluster)
         return fresh.waves.count == 1 && Set(fresh.nodes) == Set(nodes) ? fresh.waves.first?.moves : nil
@@ -117,8 +119,8 @@ struct EarlierWaveCheck {
         return planner.plan()
     }
 
-    /// How much the plan would grow if the node were drained in the earlier wave. In an upgrade over several minor
-    /// versions, only the wave's own version step is compared.
+    /// How many more waves and evictions the plan would need if the node were drained in the earlier wave. In an
+    /// upgrade over several minor versions, only the waves that install the same version are compared.
     private func cost(with moves: [PlannedPodMove]) -> NodeExplanation.PlanCostIncrease {
         var state = PredictedClusterState(cluster, request: request)
         var together = wave

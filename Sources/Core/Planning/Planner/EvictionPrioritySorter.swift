@@ -5,7 +5,8 @@ package import ClusterModel
 /// Problems, such as an image that cannot be pulled, then show on low-priority pods. The run halts before it touches
 /// the important ones.
 enum EvictionPrioritySorter {
-    /// Sorts indices for speed. Sorting the moves with their keys would copy many strings in each comparison.
+    /// Returns the pod moves in eviction order. For speed, only indices are sorted: sorting the moves themselves would
+    /// copy many strings in each comparison.
     static func ordered(_ moves: [DraftWave.Move], of pods: [Pod]) -> [DraftWave.Move] {
         if moves.count < 2 { return moves }
         let keys = moves.map { EvictionSortKey(pods[$0.pod]) }
@@ -23,8 +24,8 @@ package struct EvictionSortKey: Comparable, Sendable {
     struct Rank: Comparable {
         let priority: Int
         let quality: Int
-        /// The pod's requests in cores, with 4 GiB of memory counting as one core. 0 for StatefulSet pods, which are
-        /// sorted by ordinal instead.
+        /// The pod's CPU and memory requests as one number, in cores. 4 GiB of memory counts as one core. The value is
+        /// 0 for StatefulSet pods, which are sorted by ordinal instead.
         let size: Double
 
         static func < (left: Rank, right: Rank) -> Bool {
@@ -34,7 +35,7 @@ package struct EvictionSortKey: Comparable, Sendable {
     }
 
     let rank: Rank
-    /// The pod's names are compared last, because string comparisons are slow.
+    /// The pod to sort. Its name is compared last, because string comparisons are slow.
     private let pod: Pod
     private let isOrdered: Bool
     /// The pod's StatefulSet ordinal. 0 if the pod does not belong to a StatefulSet.

@@ -7,7 +7,7 @@ package struct NodeExplanation: Hashable, Sendable {
         package var wave: Int
         package var version: Version?
         package var reason: String
-        /// One entry for each earlier wave in which the node could have been.
+        /// One entry for each earlier wave. Each entry says whether the node could be drained in that wave instead.
         package var earlier: [EarlierWave]
     }
 
@@ -19,11 +19,12 @@ package struct NodeExplanation: Hashable, Sendable {
 
     package enum Verdict: Hashable, Sendable {
         case forbidden(by: BlockingRule, why: String)
-        /// The node could be drained in this wave. The value is the extra cost for the plan, if it was computed.
+        /// The node could be drained in this earlier wave. The value says how many more waves and evictions the plan
+        /// would then need. It is nil if that was not computed.
         case possible(PlanCostIncrease?)
     }
 
-    /// The kind of rule that forbids an earlier wave.
+    /// The kind of rule that prevents the node from being drained in an earlier wave.
     package enum BlockingRule: String, Hashable, Sendable, Codable {
         case version
         case canary
@@ -40,7 +41,7 @@ package struct NodeExplanation: Hashable, Sendable {
         package var waves: Int
         package var rounds: Int
         package var evictions: Int
-        /// The number of nodes that could no longer be drained at all.
+        /// The number of other nodes that could no longer be drained if the explained node moved to the earlier wave.
         package var nodesLeftOut: Int
     }
 

@@ -1,4 +1,5 @@
-/// Decides which nodes get the steering taint. This taint makes the scheduler prefer other nodes for evicted pods.
+/// Decides which nodes get a taint because they are drained in a later wave. The taint makes the scheduler prefer other
+/// nodes for evicted pods.
 package enum NodesToTaint {
     /// The nodes to taint while the wave at `index` is drained: those of later waves with the same target version. A
     /// pod that moved to such a node would have to move again.

@@ -14,7 +14,8 @@ package struct PlanExplainer: Sendable {
         self.cluster = cluster
     }
 
-    /// - Returns: nil for a node that the cluster does not have.
+    /// Explains why the node with this name is in its wave, or why it is not planned. Returns nil if the cluster has no
+    /// such node.
     package func explain(_ name: String) -> NodeExplanation? {
         guard let node = cluster.node(name) else { return nil }
         let waveIndices = plan.waves.indices.filter { plan.waves[$0].nodes.contains(name) }

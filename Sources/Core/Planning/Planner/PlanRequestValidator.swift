@@ -15,7 +15,8 @@ struct PlanRequestValidator {
         self.now = now
     }
 
-    /// The findings whose rule is not yet reported in `known`.
+    /// Returns findings for the mistakes in the request and the policy. Skips each kind of mistake that the findings in
+    /// `known` already report.
     func findings(excluding known: [Finding]) -> [Finding] {
         var found: [Finding] = []
         if !known.contains(where: { $0.rule == .missingNode }) { found += missingNodes() }

@@ -1,4 +1,5 @@
-/// A function that returns the violations of a plan. Tests pass a stricter one to simulate a planner bug.
+/// A function that verifies a plan and returns its violations. Tests pass a stricter function than the real verifier,
+/// to simulate a bug in the planner.
 typealias PlanVerification = @Sendable (PlanVerifier, Plan) -> [PlanViolation]
 
 /// The result of verifying a plan.
@@ -15,8 +16,8 @@ extension Planner {
     /// Checks the result of ``plan()`` with the verifier. If the plan has a violation, searches again and keeps only
     /// candidate plans that pass the verifier.
     ///
-    /// ``plan()`` itself does not call the verifier. So a correct plan is verified only once, and tests can see the
-    /// planner's bugs.
+    /// ``plan()`` itself does not call the verifier, for two reasons. A correct plan is then verified only once. Also,
+    /// tests get the unverified result, and so can detect bugs in the planner.
     package func verify(_ plan: Plan, by verifier: PlanVerifier) -> PlanVerificationResult {
         verify(plan, by: verifier) { $0.violations(of: $1) }
     }

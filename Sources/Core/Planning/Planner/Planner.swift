@@ -10,8 +10,8 @@ package struct Planner: Sendable {
     private let playbook: EmbeddedPlaybook?
     private let createdAt: Instant
     private let estimates: DurationEstimates
-    /// The maximum number of search strategies to try. In an upgrade over several minor versions, it applies to each
-    /// version step.
+    /// The maximum number of strategies to try in the search for waves. In an upgrade over several minor versions, each
+    /// version is planned separately and gets this many strategies.
     package var effort = HopPlanner.defaultEffort
     /// How much information the plan contains besides its waves.
     package var detail = PlanDetailLevel.everything
@@ -20,11 +20,13 @@ package struct Planner: Sendable {
     /// If set, the search keeps only candidate plans that pass this verification. See `HopPlanner.draftProof`.
     var draftProof: PlanVerification?
 
+    /// Creates a planner for one request on this cluster.
+    ///
     /// - Parameters:
     ///   - playbook: The steps to run on each node. They are stored in the plan.
     ///   - createdAt: The time when the cluster was read.
-    ///   - run: The ID of the run that is in progress. Its cordons do not block the plan, because that run removes them
-    ///     itself. Nil if no run has started.
+    ///   - run: The ID of the run that is in progress, or nil if no run has started. Cordons that this run has set do
+    ///     not block the plan, because the run removes them itself.
     package init(
         cluster: Cluster,
         policy: MaintenancePolicy,
@@ -163,17 +165,18 @@ package struct Planner: Sendable {
 /// The hops (version steps of the upgrade) that are already planned, and the simulated cluster after them.
 private struct UpgradePlanningState {
     var state: PredictedClusterState
-    /// The policy for the next version step of the upgrade. Its number of canary nodes is reduced by the canary nodes
-    /// that earlier steps have already upgraded.
+    /// The policy for planning the next version of the upgrade. The policy asks for a number of canary nodes (workers
+    /// that are upgraded and observed first). Canary nodes of earlier versions are already subtracted from that number.
     var policy: MaintenancePolicy
     var waves: [Wave] = []
     private var found: [Finding] = []
-    /// The warnings about unused waivers (a waiver is the user's acceptance of a finding). A warning is kept only if
-    /// every version step reports it, because another step may need the waiver.
+    /// The warnings about unused waivers (a waiver is the user's acceptance of a finding). Each version of the upgrade
+    /// is planned separately, and may need other waivers. So a warning is kept only if the waiver is unused for every
+    /// version.
     private var unusedWaivers: Set<Finding>?
     var bounds = MinimumPlanCost(waves: 0, rounds: 0, evictions: 0)
-    /// The first version step that could not upgrade the whole control plane. Later steps add no waves, and are only
-    /// checked for blocking findings.
+    /// The first hop (upgrade to one version) in which some control-plane node could not be upgraded. Later hops add no
+    /// waves to the plan, and are only checked for blocking findings.
     private var blockedHop: BlockedUpgradeStep?
 
     private struct BlockedUpgradeStep {
@@ -192,8 +195,8 @@ private struct UpgradePlanningState {
         if let blockedHop {
             holdBack(hop, for: blockedHop)
         } else {
-            // The search's lower bounds are exact only for the original pod placement. So `isFirst` is true as long as
-            // no earlier version step has moved a pod.
+            // The search has computed lower bounds, such as the minimum number of evictions. They are valid only while
+            // all pods are still on their original nodes. So `isFirst` is true only if no earlier wave has moved a pod.
             let bound = MinimumUpgradeStepCost(part, in: state.cluster, isFirst: waves.allSatisfy(\.moves.isEmpty))
             for var wave in part.waves {
                 wave.number = waves.count + 1
@@ -207,8 +210,8 @@ private struct UpgradePlanningState {
             blockedHop = left.isEmpty ? nil : BlockedUpgradeStep(version: hop.version, nodes: left)
         }
         guard blockedHop != nil else { return }
-        // This version step is blocked. Pretend that it succeeded, so that later steps report only their own blocking
-        // findings.
+        // The upgrade to this version is blocked. In the simulated cluster, pretend that it succeeded. Later versions
+        // then report only their own blocking findings.
         for name in hop.nodes { state.upgrade(name, to: hop.version) }
     }
 
@@ -270,8 +273,8 @@ private struct UpgradePlanningState {
     }
 }
 
-/// Lower bounds on the waves, eviction rounds and evictions of one version step of an upgrade. They are valid no matter
-/// where earlier steps have moved the pods.
+/// Lower bounds for the numbers of waves, rounds of evictions, and evictions that the upgrade to one version needs. The
+/// bounds hold wherever the upgrades to earlier versions have moved the pods.
 private struct MinimumUpgradeStepCost {
     let bounds: MinimumPlanCost
 

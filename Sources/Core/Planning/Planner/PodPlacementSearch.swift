@@ -71,7 +71,7 @@ struct PodPlacementSearch {
 
     private func requests(of pod: Pod) -> ResourceAmounts { cluster.totalRequests(of: pod.replacement) }
 
-    /// Describes the shortage on the node that comes closest to fitting the pod.
+    /// Describes which resource is missing for the pod. Uses the node that comes closest to fitting the pod.
     private func shortageText(of pod: Pod, on nodes: [Node], _ used: [String: ResourceAmounts]) -> String {
         let short = nodes.compactMap { node in
             free(node, used).firstShortage(of: requests(of: pod)).map { (node: node.name, shortage: $0) }

@@ -41,7 +41,8 @@ package struct PredictedClusterState: Sendable {
         upgrade(node.name, to: version)
     }
 
-    /// Sets the node's version. For a control-plane node, also clears the outdated API server version.
+    /// Sets the node's kubelet version in the simulated cluster. For a control-plane node, also clears the stored API
+    /// server version, which is now outdated.
     mutating func upgrade(_ name: String, to version: Version) {
         guard var node = cluster.node(name) else { return }
         node.kubeletVersion = version.keepingDistribution(node.kubeletVersion)

@@ -29,9 +29,11 @@ package struct UpgradePath: Hashable, Sendable {
     package struct UpgradingNode: Hashable, Sendable {
         package var name: String
         package var version: Version?
-        /// The version of the node's API server. Nil means the same as the kubelet.
+        /// The version of the API server on this node. Nil means that the API server has the same version as the
+        /// kubelet.
         var server: Version?
-        /// True if the API server is behind the target, even if the kubelet is not.
+        /// True if the node's API server is older than the target version. This is possible even if the kubelet already
+        /// has the target version.
         var hasOlderServer = false
 
         package init(name: String, version: Version?) {
@@ -54,14 +56,15 @@ package struct UpgradePath: Hashable, Sendable {
         intermediateVersions.filter { stop in !hops.contains { $0.version == stop } }
     }
 
+    /// Computes the versions through which the nodes must pass to reach `target`.
+    ///
     /// - Parameters:
-    ///   - target: The target version.
-    ///   - stops: The patch releases for intermediate minors, where known.
+    ///   - intermediateVersions: The patch releases for intermediate minor versions, where known.
     ///   - controlPlane: The control-plane nodes to upgrade.
     ///   - workers: The workers to upgrade.
-    ///   - skewPolicy: The rules of the distribution.
-    ///   - skipsMinors: Lets workers skip minors as far as the skew limit allows, even if the distribution does not
-    ///     support it.
+    ///   - skewPolicy: The version skew rules of the Kubernetes distribution.
+    ///   - skipsMinors: Lets workers skip minor versions as far as the skew limit allows, even if the distribution does
+    ///     not support skipping.
     package init(
         to target: Version,
         by intermediateVersions: [Version] = [],
@@ -84,7 +87,8 @@ package struct UpgradePath: Hashable, Sendable {
         if !last.nodes.isEmpty { hops.append(last) }
     }
 
-    /// The version to use for an intermediate minor.
+    /// The version to install for an intermediate minor version: the patch release that the user has specified, or else
+    /// the minor version without a patch number.
     private func intermediateVersion(_ major: Int, _ minor: Int) -> Version {
         intermediateVersions.first { $0.major == major && $0.minor == minor } ?? Version(major: major, minor: minor)
     }
@@ -101,8 +105,8 @@ package struct UpgradePath: Hashable, Sendable {
         for index in behind { (members[index].version, members[index].server) = (version, nil) }
     }
 
-    /// Adds a hop (one version step) for the workers that would violate the skew limit once the API servers run
-    /// `minor`. Other workers join the hop if that does not increase their total number of upgrades.
+    /// Adds a hop (an upgrade to one version) for the workers that would be too old once the API servers run `minor`.
+    /// Other workers are upgraded in the same hop, if that saves them an upgrade later.
     private mutating func addWorkerHop(_ workers: inout [UpgradingNode], before minor: Int, target: Version) {
         let now = intermediateVersion(target.major, minor - 1)
         let limit = allowedLag(minor)
@@ -148,12 +152,12 @@ package struct UpgradePath: Hashable, Sendable {
 }
 
 extension UpgradePath.UpgradingNode {
-    /// The node's current minor. Nil if it is unknown or of another major.
+    /// The node's current minor version. Nil if the version is unknown, or if its major version differs from `major`.
     fileprivate func minor(of major: Int) -> Int? { (server ?? version).flatMap { $0.major == major ? $0.minor : nil } }
 }
 
 extension UpgradePath {
-    /// The path for the nodes that the request includes. Nil if the request is not an upgrade.
+    /// Creates the upgrade path for the nodes that the request includes. Nil if the request is not an upgrade.
     package init?(of request: PlanRequest, in cluster: Cluster) {
         guard let target = request.targetVersion else { return nil }
         let selected = cluster.nodes.filter(request.includes)

@@ -1,11 +1,12 @@
 import ClusterModel
 
-/// Explains why a PDB or a default budget allows no eviction, and what the user can change.
+/// Explains why a disruption limit allows no eviction, and what the user can change. The limit is a PDB, or the limit
+/// that Evenkeel applies to workloads without a PDB.
 struct BlockingPDBExplainer {
     typealias Explanation = (rule: Finding.Rule, why: LocalizableMessage, fix: LocalizableMessage)
 
     private let context: PreflightContext
-    /// The unfinished pods of each workload. Without this index, thousands of PDBs would take minutes.
+    /// The unfinished pods of each workload. Without this index, explaining thousands of PDBs would take minutes.
     private let podsByWorkload: [WorkloadID: [Int]]
 
     init(context: PreflightContext) {
@@ -85,24 +86,27 @@ struct BlockingPDBExplainer {
         )
     }
 
-    /// Suggests another replica only for a numeric `minAvailable`.
-    /// With other rules, the PDB would require that replica too.
+    /// The advice for a PDB that allows no eviction at the moment. Suggests adding a replica only if `minAvailable` is
+    /// a fixed number. With a percentage or `maxUnavailable`, another replica would also raise the number of required
+    /// pods.
     private func spentBudgetFix(_ limit: DisruptionLimit) -> LocalizableMessage {
         let wait: LocalizableMessage = "wait until its \(context.wording.pod)s are healthy"
         if case .minAvailable(.count) = limit.rule {
             guard let pod = representativePod(of: limit), !context.canScheduleReplica(of: pod) else {
                 return "\(wait), or add a replica"
             }
-            // If this pod has no node, it is unschedulable, and so would be another replica.
+            // If this pod has no node, it is unschedulable, and an additional replica would be unschedulable too. In
+            // that case, suggest lowering `minAvailable`.
             return context.indexed.initialNode[pod] == nil ? lowerMinAvailableFix(to: limit.healthy - 1) : wait
         }
         if let fix = stuckPodFix(for: limit) { return fix }
         guard let pod = limit.firstUnready.map({ context.cluster.pods[$0] }) else { return wait }
-        // The pod may have just started, for example during a rolling update.
+        // Suggest waiting first. The unready pod may have just started, for example during a rolling update.
         return "wait until \(pod.id) is Ready; repair it if it does not get there"
     }
 
-    /// Covers a terminating pod on a NotReady node. If the machine is off, the pod never ends and is never replaced.
+    /// The advice if the PDB selects a pod that is terminating on a NotReady node. If that node is powered off, the pod
+    /// never terminates and is never replaced. Nil if there is no such pod.
     private func stuckPodFix(for limit: DisruptionLimit) -> LocalizableMessage? {
         guard context.wording == OrchestratorWording(), let id = limit.budget, let budget = context.cluster.budget(id)
         else {
@@ -134,7 +138,8 @@ struct BlockingPDBExplainer {
         )
     }
 
-    /// Asks to repair unready pods first. Otherwise the changed budget would still allow no eviction.
+    /// The advice for a PDB that allows no eviction even when all pods are healthy. If some pods are unready, the
+    /// advice is to repair them first. Otherwise even the changed PDB would allow no eviction.
     private func impossibleBudgetFix(for limit: DisruptionLimit) -> LocalizableMessage {
         guard let pod = limit.firstUnready, !isUnschedulable(pod) else { return budgetChangeWithOwner(limit) }
         return "make its \(context.wording.pod)s ready, then \(budgetChangeWithOwner(limit))"
@@ -195,7 +200,7 @@ struct BlockingPDBExplainer {
         }
     }
 
-    /// Returns a pod that the limit covers, if possible one that is not Ready.
+    /// Returns one pod that the disruption limit, such as a PDB, covers. Prefers a pod that is not Ready.
     private func representativePod(of limit: DisruptionLimit) -> Int? {
         guard let workload = limit.workloads.keys.min() else { return limit.firstUnready }
         return limit.firstUnready ?? podsByWorkload[workload]?.first

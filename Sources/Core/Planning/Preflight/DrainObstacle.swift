@@ -1,19 +1,22 @@
 import ClusterModel
 import KubernetesReleases
 
-/// A reason to skip a node. If a waiver matches, the node stays in the plan and the obstacle becomes a warning.
+/// A problem that blocks the drain of a node. If the user has accepted the problem with a waiver, the node stays in the
+/// plan and the problem becomes a warning.
 struct DrainObstacle {
     var node: Int
     var rule: Finding.Rule
     var pod: PodID?
     var budget: BudgetID?
-    /// The names that a waiver may use. Empty if no waiver helps.
+    /// The object names that the user can give in a waiver to accept this problem. Empty if the problem cannot be
+    /// accepted.
     ///
-    /// Nil means the pod and its workload, otherwise the PDB, otherwise the node.
+    /// Nil selects default names: those of `pod` and its workload. Without a pod, the default is the name of the PDB,
+    /// or else of the node.
     var subjects: [String]?
     var fact: ReleaseChangeID?
     var message: LocalizableMessage
     var fix: LocalizableMessage
-    /// The index of the pod, if this obstacle explains why the pod is unschedulable.
+    /// The index of the pod, if this blocking finding explains why that pod is unschedulable.
     var unschedulablePod: Int?
 }

@@ -1,6 +1,7 @@
 extension Finding {
-    /// True if the finding describes a side effect of draining its node, such as the downtime of a single replica. A
-    /// blocking finding that the user has accepted is not a side effect. It is recognized by its `subject`.
+    /// True if the finding describes a side effect of draining its node, such as the downtime of a single replica.
+    /// False for a blocking finding that the user has accepted. Such an accepted finding can be recognized because its
+    /// `subject` is set.
     fileprivate var isSideEffect: Bool {
         severity != .obstacle && subject == nil && Self.sideEffectRules.contains(rule)
     }

@@ -1,9 +1,9 @@
 /// How much a plan explains. Each level takes longer to compute than the one before.
 package enum PlanDetailLevel: Comparable, Sendable {
-    /// Only the waves. This is for callers that plan many times.
+    /// The plan contains only the waves. This level is for callers that create many plans and need speed.
     case waves
-    /// Also the reasons why nodes cannot be drained.
+    /// The plan contains the waves, and the reasons why nodes cannot be drained.
     case obstacles
-    /// Also all warnings and notes for the user.
+    /// The plan contains the waves, the reasons why nodes cannot be drained, and all warnings and notes for the user.
     case everything
 }

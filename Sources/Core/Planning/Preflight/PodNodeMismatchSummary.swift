@@ -24,22 +24,25 @@ struct PodNodeMismatchSummary {
     private let pod: Pod
     private let requirements: SchedulingRequirements
     private let wording: OrchestratorWording
-    /// True if the drained node returns to service.
+    /// True if the drained node returns to service after its maintenance.
     private let returns: Bool
     /// The object that manages the pod's workload, such as a custom resource. Its controller reverts direct changes to
     /// the workload.
     private let manager: OwnerReference?
     private var counts: [Kind: Int] = [:]
-    /// The missing labels, untolerated taints or other details, by kind.
+    /// For each kind of mismatch between the pod and other nodes: the details, such as the missing labels or the
+    /// untolerated taints.
     private var details: [Kind: Set<String>] = [:]
     /// The first cordoned or NotReady node that would otherwise accept the pod.
     private var unavailableMatch: String?
     /// True if some other node can run the pod's images, regardless of other mismatches.
     private var hasNodeForImages = false
 
+    /// Compares the pod's node requirements with the other nodes, and records why each node does not match.
+    ///
     /// - Parameters:
     ///   - home: The index of the pod's current node.
-    ///   - returns: Whether that node returns to service.
+    ///   - returns: Whether the pod's current node returns to service after the drain.
     init(_ cluster: Cluster, _ pod: Pod, _ requirements: SchedulingRequirements, on home: Int, returns: Bool) {
         self.returns = returns
         (self.pod, self.requirements, wording) = (pod, requirements, cluster.wording)
@@ -127,8 +130,8 @@ struct PodNodeMismatchSummary {
         return "add another node with \((labels + [requirements.images.text]).joined(separator: " and "))"
     }
 
-    /// The advice if other nodes lack labels that the pod requires. A label that describes the node's machine cannot
-    /// simply be copied, so the advice is then to add a node.
+    /// The advice if other nodes lack labels that the pod requires. Some labels describe the hardware or host of a
+    /// node, and cannot simply be copied. For those labels, the advice is to add a node.
     private var fixForLabels: LocalizableMessage {
         let facts = details[.labels, default: []].filter { label in
             CustomNodeMetadata.isMachineSpecific(label: String(label.prefix { $0 != "=" }))
@@ -150,7 +153,8 @@ struct PodNodeMismatchSummary {
         return "take kubernetes.io/hostname out of the pod's nodeSelector, if it can run elsewhere"
     }
 
-    /// The last part of the advice. It names the managing object, in which the user must change the pod template.
+    /// The last part of the advice, if another object such as a custom resource manages the workload. It tells the user
+    /// to change the pod template in that object.
     private var ownerHint: LocalizableMessage {
         manager.map { ", in the \($0.kind) \($0.name) that manages the pod" } ?? ""
     }

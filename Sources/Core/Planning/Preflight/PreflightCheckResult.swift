@@ -1,37 +1,44 @@
 import ClusterModel
 
-/// The result of one preflight check, before waivers are applied.
+/// The result of one preflight check. The user's waivers (accepted findings) are not yet applied to it.
 struct PreflightCheckResult {
-    /// The outage of a workload whose pod waits for its node because of a waiver.
+    /// The outage of a workload whose pod stays Pending until its own node is back. The user has accepted that with a
+    /// waiver.
     struct WaivedOutage {
         var pod: PodID
         var workload: WorkloadID
         var duration: LocalizableMessage
     }
 
-    /// These findings go into the plan unchanged. No waiver applies to them.
+    /// The findings that go into the plan unchanged. In contrast to `obstacles`, they are not matched against the
+    /// user's waivers (accepted findings).
     var findings: [Finding] = []
     var obstacles: [DrainObstacle] = []
-    /// Nodes to skip regardless of waivers. A finding must give the reason.
+    /// The nodes that must not be drained, whichever findings the user has accepted. Some finding must tell the user
+    /// the reason.
     var blockedNodes: [Int] = []
     /// Nodes that are not part of the maintenance at all. Later checks ignore them.
     var ignoredNodes: Set<Int> = []
     /// Pods that fit on no other node, and may stay Pending until their own node is back.
     var podsWaitingForNode: Set<Int> = []
-    /// Waivers that the plan depends on, in addition to the waivers that match `obstacles`.
+    /// The waivers (accepted findings) that the plan needs, so that they are not reported as unused. Waivers that match
+    /// an entry of `obstacles` need not be listed here.
     var usedWaivers: Set<Waiver> = []
-    /// The runner adds each outage to the pod's warnings about waived obstacles.
+    /// The outages of workloads whose pod stays Pending, as the user has accepted with a waiver. `PreflightRunner` adds
+    /// each outage to the existing warnings about that pod.
     var waivedOutages: [WaivedOutage] = []
-    /// The runner removes the `single-replica` findings of these pods, because this check explains their outage better.
+    /// The pods whose outage this check explains in detail. `PreflightRunner` removes the less detailed
+    /// `single-replica` findings of these pods.
     var podsWithExplainedOutage: Set<PodID> = []
 
     mutating func add(_ finding: Finding) { findings.append(finding) }
 
     mutating func add(_ obstacle: DrainObstacle) { obstacles.append(obstacle) }
 
-    /// Skips nodes that must not be upgraded before the given control-plane nodes.
+    /// Blocks `nodes`, because they must wait for control-plane nodes that cannot be upgraded.
     ///
-    /// - Parameter controlPlane: The message names the first of these nodes. If there is none, no node is skipped.
+    /// - Parameter controlPlane: The control-plane nodes that cannot be upgraded. The message names the first of them.
+    ///   If the list is empty, no node is blocked.
     mutating func holdBack(_ nodes: [Int], for controlPlane: [Int], in context: PreflightContext) {
         guard let first = controlPlane.first else { return }
         for node in nodes {

@@ -1,7 +1,8 @@
 import ClusterModel
 
 extension PreflightContext {
-    /// Names a PDB or a default budget in a message, together with its rule.
+    /// The name of a disruption limit for a message, together with its `minAvailable` or `maxUnavailable` value. The
+    /// limit is a PDB, or the limit that Evenkeel applies to workloads without a PDB.
     func title(of limit: DisruptionLimit) -> LocalizableMessage {
         let rule: LocalizableMessage = wording.translate("(\(limit.rule))")
         if !limit.isDefault { return "\(wording.limit) \(limit.name) \(rule)" }
@@ -16,7 +17,9 @@ extension PreflightContext {
         return budgetChange(pods, under: limit, workload) + quorumWarning
     }
 
-    /// Suggests a PDB where possible, because a higher default budget affects all workloads. Only Kubernetes has PDBs.
+    /// Describes how to let `pods` pods be down at once. For a Kubernetes workload without a PDB, suggests adding a
+    /// PDB, because raising `--default-budget` would affect all workloads. Other orchestrators have no PDBs, so they
+    /// get the `--default-budget` advice.
     private func budgetChange(_ pods: Int, under limit: DisruptionLimit, _ workload: WorkloadID?) -> LocalizableMessage
     {
         if !limit.isDefault { return "let the \(wording.budget) \(limit.name) allow \(pods)" }
@@ -24,7 +27,8 @@ extension PreflightContext {
         return "give \(limit.name) a PDB with maxUnavailable \(pods)"
     }
 
-    /// True if the pod's workload can be scaled down by one, and its budgets still allow an eviction afterwards.
+    /// True if the pod's workload can be scaled down by one replica, and its disruption limits, such as PDBs, still
+    /// allow an eviction afterwards.
     func canScaleDown(workloadOf index: Int) -> Bool {
         guard let workload = indexed.pod(index).workload, workload.hasInterchangeablePods,
             let replicas = cluster.workloads[workload]?.replicas, replicas > 2
@@ -48,7 +52,8 @@ extension PreflightContext {
     private func eligibleNodes(forReplicaOf index: Int) -> [Int] {
         var pod = indexed.pod(index)
         if pod.claims.isEmpty { return indexed.nodeFilters.nodes(for: index) }
-        // A new replica gets its own volumes on its own node, so only shared volumes restrict it.
+        // Ignore the PVCs that belong to this pod alone, because a new replica would get its own. Only volumes that
+        // replicas share restrict where a new replica can run.
         let (reusesNames, claimPrefix) = (pod.owner?.reusesNames == true, "\(pod.id.name)-")
         pod.claims.removeAll { reusesNames || $0.hasPrefix(claimPrefix) }
         if cluster.volumes(of: pod).contains(where: \.attachesToOneNode) { return [] }

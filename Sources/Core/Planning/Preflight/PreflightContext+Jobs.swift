@@ -7,7 +7,8 @@ extension PreflightContext {
         return cluster.workloads[job]?.jobFailures.map { (job, $0) }
     }
 
-    /// Returns the names that a waiver may use to allow the eviction of a Job's pod.
+    /// Returns the names of the Job, its pod and the pod's node. The user can give any of these names in a waiver, to
+    /// accept the eviction of the pod.
     func jobWaiverSubjects(of pod: Int) -> [String] {
         indexed.pod(pod).waiverSubjects + (indexed.initialNode[pod].map { [nodeName($0)] } ?? [])
     }

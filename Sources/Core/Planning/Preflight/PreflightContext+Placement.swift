@@ -6,9 +6,10 @@ extension PreflightContext {
         indexed.mayWaitForNode(pod, for: node, isUncordoned: assumesUncordon(node))
     }
 
-    /// True if the node has an external cordon without a waiver.
+    /// True if the checks assume that the user will uncordon the node. That is the case if another user or tool has
+    /// cordoned the node, and the user has not accepted that cordon.
     ///
-    /// The user must remove such a cordon anyway, so the checks do not report problems that only the cordon causes.
+    /// The user must remove such a cordon anyway. So the checks do not report problems that only the cordon causes.
     private func assumesUncordon(_ node: Int) -> Bool {
         indexed.node(node).staysCordoned && waivers.matchingWaiver(for: .externalCordon, [nodeName(node)]) == nil
     }
@@ -54,7 +55,8 @@ extension PreflightContext {
         )
     }
 
-    /// Explains the case in which all other schedulable nodes are being deleted. Nil in any other case.
+    /// If all other schedulable nodes are being deleted, returns that as the reason why a pod cannot move, together
+    /// with advice. Otherwise returns nil.
     private func deletionOfAllNodes(except drainedNode: Int) -> (why: LocalizableMessage, fix: LocalizableMessage)? {
         let schedulable = indexed.isSchedulable.indices.filter { $0 != drainedNode && indexed.isSchedulable[$0] }
         let affected = schedulable.compactMap { node in
@@ -82,7 +84,8 @@ extension PreflightContext {
         var reason = mismatch(of: pod, with: node)
         if reason == nil, let (why, fix) = misschedulingReason(pod) { reason = (": \(why)", fix) }
         if let (why, fix) = reason {
-            // The fix is useless if the pod could not wait for another reason.
+            // Give the advice only if following it is enough. It is useless if the pod is also too large for its node,
+            // or if a PDB does not let the pod stay Pending.
             return (why: why, fix: fits && budgetsAllowWaiting(of: pod, on: node) ? fix : nil)
         }
         if !fits { return (why: ": its next pod asks for more than that node has", fix: nil) }
@@ -127,17 +130,19 @@ extension PreflightContext {
         let fix: LocalizableMessage =
             label.map { "set the nodeSelector \($0) for its pods, or give \(node) a taint" }
             ?? "load \(needs.text) on \(node)"
-            // No registry has an image whose name starts with `localhost/`.
+            // Do not suggest pulling an image whose name starts with `localhost/`, because no registry has such an
+            // image.
             + (needs.neverPulled.contains { $0.hasPrefix("localhost/") }
                 ? "" : ", or let its pods pull it (imagePullPolicy: IfNotPresent)")
         return ("the scheduler may put its next pod on \(node), where it never starts without \(needs.text)", fix)
     }
 
-    /// Builds the obstacle for a pod that fits on no other node.
+    /// Builds the blocking finding for a pod that fits on no other node.
     ///
     /// - Parameters:
-    ///   - searchFailed: True if the search has used all waivers and still could not plan the node.
-    ///   - mayReturn: False if affinity or topology spread keeps the pod off its own node too.
+    ///   - searchFailed: True if the search for waves could not plan the node, even with all findings that the user has
+    ///     accepted.
+    ///   - mayReturn: False if pod affinity or topology spread also prevents the pod from returning to its own node.
     func obstacle(
         forUnschedulable pod: Int,
         on node: Int,
@@ -146,8 +151,10 @@ extension PreflightContext {
         mayReturn: Bool = true
     ) -> DrainObstacle {
         let id = indexed.pod(pod).id
-        // Suggest a waiver only if it unblocks the node, and the pod can return there. An earlier wave may have moved
-        // the pod, so its present node must admit it too: the waiver is checked against that node.
+        // With a waiver, the user can accept that the pod stays Pending until its node is back. Suggest a waiver only
+        // if it unblocks the node, and the pod can return to the node.
+        // An earlier wave may have moved the pod to `node`. The waiver is checked against the pod's original node, so
+        // both nodes must accept the pod.
         let mayReturn =
             mayReturn && indexed.fitsWhenEmpty(node, pod) && !indexed.soleNodeWebhookPods.contains(id)
             && [node, indexed.initialNode[pod] ?? node].allSatisfy {
@@ -166,7 +173,8 @@ extension PreflightContext {
         )
     }
 
-    /// True if the budgets still allow the other evictions on the node while this pod waits for the node.
+    /// True if the node's other pods can still be evicted while this pod stays Pending until the node is back. The
+    /// Pending pod uses up one disruption of its limit, such as a PDB.
     private func budgetsAllowWaiting(of pod: Int, on node: Int) -> Bool {
         var areEnough = true
         ledger.forEachLimit(of: pod) { limit in
@@ -175,7 +183,8 @@ extension PreflightContext {
             for other in indexed.evictablePods[node] {
                 ledger.forEachLimit(of: other) { evictions += $0 == limit ? 1 : 0 }
             }
-            // A budget that allows nothing is reported separately, and its waiver allows one eviction.
+            // Assume that the disruption limit allows at least one eviction. A limit that allows none gets its own
+            // finding. If the user accepts that finding, one eviction is allowed.
             if evictions > max(1, ledger.allowedOnNode(limit)) { areEnough = false }
         }
         return areEnough

@@ -1,7 +1,7 @@
 import ClusterModel
 
 extension PreflightContext {
-    /// Returns the first matching pod of each workload, in the order in which the nodes are drained.
+    /// Returns, for each workload, the first evicted pod for which `matches` is true. `nodes` must be in drain order.
     func firstEvictedPods(on nodes: [Int], where matches: (_ pod: Int, _ node: Int) -> Bool) -> [WorkloadID: Int] {
         var first: [WorkloadID: Int] = [:]
         for node in nodes {
@@ -22,7 +22,7 @@ extension PreflightContext {
         return counts
     }
 
-    /// Groups the unfinished batch pods by the workload that they work for together.
+    /// Groups the unfinished batch pods that work together, such as the pods of one distributed training job.
     func batchPodsByGroup() -> [WorkloadID: [Int]] {
         var groups: [WorkloadID: [Int]] = [:]
         for pod in cluster.podIndices(whereTemplate: { $0.drainBehavior == .interrupted })
@@ -48,7 +48,8 @@ extension PreflightContext {
             singlePods.filter { _, pod in
                 var isMember = false
                 ledger.forEachLimit(of: pod) { limit in
-                    // A PDB for a whole namespace may cover unrelated pods, so all its workloads must be in one group.
+                    // Treat the workloads as one replicated system only if all workloads under the PDB are alike (have
+                    // the same `ReplicaGroupKey`). A PDB for a whole namespace may cover unrelated pods.
                     let groupSizes = groups[limit, default: [:]]
                     if groupSizes.count == 1, groupSizes.values.first == ledger.limits[limit].workloads.count {
                         isMember = true
@@ -59,23 +60,27 @@ extension PreflightContext {
         )
     }
 
-    /// True if the limit covers several workloads, and always keeps one of their healthy pods.
+    /// True if the disruption limit, such as a PDB, covers several workloads and never lets all their healthy pods be
+    /// evicted at once.
     private func keepsOneMember(_ limit: Int) -> Bool {
         ledger.limits[limit].workloads.count > 1 && ledger.limits[limit].healthy > ledger.allowed[limit]
     }
 }
 
-/// The properties that all members of one replicated system share.
+/// Identifies a replicated system that consists of several single-pod workloads, such as the instances of a database.
+/// All workloads of one system have the same key.
 private struct ReplicaGroupKey: Hashable {
     private var kind: String
     private var manager: OwnerReference?
-    /// The first workload of the pod's service group: the single pods behind one Service.
+    /// Identifies a group of single-pod workloads behind the same Service, by the first workload of the group. Nil if
+    /// the pod is in no such group.
     private var serviceGroup: WorkloadID?
     private var names: [String?]
 
     private static let nameLabels = ["app", "k8s-app", "app.kubernetes.io/name", "app.kubernetes.io/component"]
 
-    /// Nil if the pod has neither a managing operator nor a service group.
+    /// Creates the key that identifies the pod's replicated system. Nil unless another object owns the pod's workload,
+    /// or the pod shares a Service with other single-pod workloads.
     init?(_ pod: Pod, in cluster: Cluster) {
         guard let id = pod.workload else { return nil }
         kind = id.kind

@@ -36,18 +36,20 @@ final class PreflightContext {
 
     func nodeName(_ node: Int) -> String { indexed.node(node).name }
 
-    /// Returns the waiver that turns such an obstacle into a warning, or nil if there is none.
+    /// Returns the waiver with which the user has accepted a blocking finding of this rule for one of the names in
+    /// `subjects`. Nil if there is none. An accepted finding becomes a warning.
     func waiver(for rule: Finding.Rule, subjects: [String]) -> Waiver? {
         acceptsWaivers(for: rule) ? waivers.matchingWaiver(for: rule, subjects) : nil
     }
 
-    /// False for rules about unschedulable pods if the nodes do not come back, because no pod can then wait for
-    /// its node.
+    /// Whether the user can accept a finding of this rule in this plan. False if the finding is about a pod that fits
+    /// on no other node, and the plan removes the nodes permanently. Accepting would mean that the pod stays Pending
+    /// until its node is back, which never happens.
     func acceptsWaivers(for rule: Finding.Rule) -> Bool {
         request.letsPodsWait || !ActiveWaivers.placementRules.contains(rule)
     }
 
-    /// Describes how long a pod is Pending if it waits for this node.
+    /// Describes how long an evicted pod is down if it stays Pending until this node is back.
     func waitDuration(for node: Int) -> LocalizableMessage {
         if !request.returnsNodes { return "until somebody uncordons it" }
         return "for \(ResourceQuantityFormatter.text(estimates.round + maintenanceTime(of: node)))"
@@ -55,7 +57,8 @@ final class PreflightContext {
 
     /// Describes how long a workload is down if it runs only on this node.
     ///
-    /// - Parameter isEvicted: True if the drain evicts its pods. Otherwise they stop only when the machine goes down.
+    /// - Parameter isEvicted: True if the drain evicts the workload's pods. Otherwise the pods stop only when the node
+    ///   itself goes down.
     func outageDuration(on node: Int, isEvicted: Bool = true) -> LocalizableMessage {
         if !request.returnsNodes { return "until \(nodeName(node)) is back" }
         return isEvicted ? waitDuration(for: node) : "for \(ResourceQuantityFormatter.text(maintenanceTime(of: node)))"

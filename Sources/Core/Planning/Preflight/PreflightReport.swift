@@ -1,11 +1,12 @@
 import ClusterModel
 
-/// The merged results of the preflight checks that have run, with waivers applied.
+/// The merged results of the preflight checks that have run. Blocking findings that the user has accepted are already
+/// turned into warnings.
 struct PreflightReport {
     /// The nodes that need maintenance, including the blocked ones.
     private(set) var nodes: [Int]
     private(set) var findings: [Finding] = []
-    /// Nodes with an obstacle that is not waived.
+    /// The nodes that cannot be drained, because they have a blocking finding that the user has not accepted.
     private(set) var blockedNodes: Set<Int> = []
     /// Pods that fit on no other node, and may stay Pending until their own node is back.
     private(set) var podsWaitingForNode: Set<Int> = []
@@ -32,13 +33,15 @@ struct PreflightReport {
         usedWaivers.formUnion(result.usedWaivers)
     }
 
-    /// Drops the other nodes and the warnings about their drains, because these drains do not happen.
+    /// Removes all nodes except `plannedNodes` from the report. Also removes the warnings about draining the removed
+    /// nodes, because those drains do not happen.
     mutating func keepOnly(plannedNodes: Set<Int>, in context: PreflightContext) {
         findings = findings.withEffects(onlyOn: Set(plannedNodes.map(context.nodeName)))
         nodes.removeAll { !plannedNodes.contains($0) }
     }
 
-    /// Blocks the node, or turns the obstacle into a warning if a waiver matches.
+    /// Records a problem that blocks a node. If the user has accepted the problem with a waiver, records only a warning
+    /// and does not block the node.
     private mutating func add(_ obstacle: DrainObstacle, in context: PreflightContext) {
         let (rule, node) = (obstacle.rule, context.nodeName(obstacle.node))
         let podSubjects = obstacle.pod.map { context.cluster.pod($0)?.waiverSubjects ?? ["\($0)"] }

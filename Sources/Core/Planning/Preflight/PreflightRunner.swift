@@ -2,7 +2,7 @@ import ClusterModel
 
 /// Runs the preflight checks in order, and merges their results.
 ///
-/// Checks also run for nodes that are already blocked, so that the user sees all obstacles at once.
+/// Checks also run for nodes that are already blocked, so that the user sees all blocking problems at once.
 struct PreflightRunner {
     private let context: PreflightContext
     private let detail: PlanDetailLevel
@@ -15,9 +15,10 @@ struct PreflightRunner {
         report = PreflightReport(nodes: nodes.indices.filter { context.request.selects(nodes[$0]) })
     }
 
-    /// Runs the checks that decide which nodes the search may plan.
+    /// Runs the checks that decide which nodes can be drained, before the search for waves begins.
     ///
-    /// - Parameter machineFindings: See ``Planner/machineFindings``.
+    /// - Parameter machineFindings: The findings of the playbook's checks on the nodes. See
+    ///   ``Planner/machineFindings``.
     mutating func runBeforeSearch(machineFindings: [Finding]) {
         run(NodeSelectionCheck(context: context, nodes: nodes))
         run(SnapshotCompletenessCheck(context: context), from: .everything)
@@ -30,7 +31,8 @@ struct PreflightRunner {
         run(NodeDeletionCheck(context: context, blockedNodes: report.blockedNodes))
         run(NodePluginReadinessCheck(context: context), from: .everything)
         run(VersionSkewCheck(context: context, nodes: nodes))
-        // A run that plans again skips this check: its own upgrade has changed the versions that the cluster shows.
+        // This check is skipped when a run in progress plans its remaining nodes again. At that point, the run's own
+        // upgrades have already changed the versions in the cluster.
         run(ReleaseChangesCheck(context: context, nodes: nodes), from: .everything)
         run(MachineFindingsCheck(context: context, machineFindings: machineFindings, earlier: report))
         run(ControlPlaneQuorumCheck(context: context, nodes: nodes))
@@ -49,11 +51,12 @@ struct PreflightRunner {
         run(OperatorManagedPDBCheck(context: context, nodes: nodes))
         run(UnschedulablePodCheck(context: context, nodes: nodes))
         run(JobBackoffLimitCheck(context: context, nodes: nodes))
-        // This check must be the last one, because it needs all obstacles of the control plane.
+        // This check must be the last one, because it needs all blocking findings about control-plane nodes.
         run(UpgradeOrderCheck(context: context, earlier: report))
     }
 
-    /// Runs the checks that explain the waves that the search has found.
+    /// Runs the checks that need the planned waves. They report the side effects of the waves, and explain why nodes
+    /// could not be planned.
     mutating func runAfterSearch(_ search: WaveSearchOutcome) {
         if detail < .obstacles { return }
         let plannedNodes = search.draft.waves.flatMap(\.nodes)
@@ -82,7 +85,8 @@ struct PreflightRunner {
         run(WorkloadOutageCheck(context: context, draft: search.draft))
         run(JobEvictionCountCheck(context: context, draft: search.draft))
         run(JobTimeoutCheck(context: context, nodes: drained))
-        // This check must be the last one, because it needs all waivers that were used.
+        // This check must be the last one. It reports the waivers (accepted findings) that none of the other checks has
+        // used.
         run(UnusedWaiverCheck(context: context, earlier: report))
     }
 

@@ -7,6 +7,9 @@ struct ResourceShortfall {
     var requested: Int64
     var missing: Int64
 
+    /// Finds the node on which the pod comes closest to fitting, and returns the resource that is missing most on that
+    /// node. Nil if the pod fits on one of the nodes.
+    ///
     /// - Parameter free: Returns the free amount of a resource on a node.
     static func smallest(
         for pod: Int,
@@ -41,8 +44,8 @@ struct ResourceShortfall {
 }
 
 extension IndexedCluster {
-    /// The name of a CSI driver that none of `nodes` has, if `resource` stands for that driver's volume attach limit.
-    /// Otherwise nil.
+    /// Returns the name of a CSI driver that is missing on all `nodes`. `resource` must stand for the volume attach
+    /// limit of that driver. Nil for other resources, or if some node has the driver.
     func missingDriver(_ resource: Int, on nodes: [Int]) -> Substring? {
         let driver = ResourceFit.driver(ofResource: resources[resource])
         return nodes.allSatisfy { capacity[$0, resource] == 0 } ? driver : nil

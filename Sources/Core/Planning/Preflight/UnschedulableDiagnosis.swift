@@ -1,8 +1,11 @@
 import ClusterModel
 
 extension PlacementRules {
-    /// Maps each placement rule to the rule of its finding, in reporting order. `.rounds` (a PDB lets pods move only
-    /// one after another) comes before pod affinity. When both block a pod, the finding must report a PDB deadlock.
+    /// Maps each scheduling rule to the finding rule that reports it. The list is in the order in which the rules are
+    /// reported.
+    ///
+    /// `.rounds` means that a PDB lets pods move only one after another. It comes before pod affinity, so that a pod
+    /// that both rules block is reported as a PDB deadlock.
     static let reportingOrder: [(rule: Finding.Rule, broken: PlacementRules)] = [
         (.noCapacity, .capacity), (.podAntiAffinity, .antiAffinity), (.topologySpread, .spread),
         (.budgetDeadlock, .rounds),
@@ -13,12 +16,14 @@ extension PlacementRules {
 
     var count: Int { rawValue.nonzeroBitCount }
 
-    /// The position of the first of these rules in the reporting order.
+    /// The position in `reportingOrder` of the rule in this set that is reported first.
     var rank: Int { Self.reportingOrder.firstIndex { contains($0.broken) } ?? Self.reportingOrder.count }
 
-    /// Finds the placement rules that block a placement. `isPossible` says whether the placement succeeds if the given
-    /// rules are ignored. Returns one rule if ignoring it is enough, and otherwise a small set. Nil if ignoring all
-    /// rules does not help.
+    /// Finds out which scheduling rules prevent pods from being placed. `isPossible` tests whether the pods can be
+    /// placed when the given rules are ignored.
+    ///
+    /// Returns a single rule if ignoring that rule is enough, and otherwise a small set of rules. Nil if even ignoring
+    /// all rules does not help.
     static func preventing(_ isPossible: (PlacementRules) -> Bool) -> PlacementRules? {
         if let one = reportingOrder.first(where: { isPossible($0.broken) }) { return one.broken }
         guard isPossible(all) else { return nil }
@@ -29,7 +34,8 @@ extension PlacementRules {
     }
 }
 
-/// Explains why pods of one node fit on no other node, at one point of the search.
+/// Explains why pods of one node fit on no other node. Uses the simulated cluster at one moment of the plan, such as
+/// after the last wave.
 struct UnschedulableDiagnosis {
     private let context: PreflightContext
     private let indexed: IndexedCluster
@@ -37,6 +43,8 @@ struct UnschedulableDiagnosis {
     private let state: WaveSearchState
     private(set) var found: [(pod: Int, reason: UnschedulableReason)] = []
 
+    /// Finds, for each pod, the reason why it fits on no other node.
+    ///
     /// - Parameter pods: The pods that are unschedulable when this node is drained alone.
     init(_ context: PreflightContext, _ node: Int, _ pods: [Int], in state: inout WaveSearchState) {
         self.context = context
@@ -120,8 +128,8 @@ struct UnschedulableDiagnosis {
         )
     }
 
-    /// Names the Pending pods with a `nominatedNodeName` for which the scheduler reserves the capacity that `pod`
-    /// needs.
+    /// Names the Pending pods for which the scheduler reserves the capacity that `pod` needs. The scheduler reserves
+    /// capacity for a Pending pod that has a `nominatedNodeName`.
     private func reservationText(of lack: ResourceShortfall, from pod: Int) -> LocalizableMessage {
         guard indexed.reservedAmount(of: lack.resource, on: lack.node, from: pod) > 0 else { return "" }
         let nominatedPods = indexed.initial.nominatedPods[lack.node, default: []].map(indexed.pod)

@@ -56,8 +56,9 @@ struct VolumeDiagnosis {
         )
     }
 
-    /// The advice for a pod with a local volume. If the node is removed for good and the workload's other pods have
-    /// their own volumes, they may hold the same data. The advice is then to let a new pod copy the data from them.
+    /// The advice for a pod with a local volume. If the node is removed permanently, the volume is lost. Other pods of
+    /// the workload may have the same data on their own volumes. The advice is then to let a new pod copy the data from
+    /// those pods.
     private static func localVolumeFix(
         _ claim: ClaimID,
         _ indexed: IndexedCluster,

@@ -3,6 +3,7 @@ struct WaveSearchOutcome {
     let draft: PlanDraft
     let start: WaveSearchState
     let end: WaveSearchState
-    /// Nodes that the search did not try, because they must wait for the nodes that it could not plan.
+    /// The nodes that the search did not try to plan. They must be upgraded after the control-plane nodes, and some
+    /// control-plane node could not be planned.
     let untriedNodes: [Int]
 }

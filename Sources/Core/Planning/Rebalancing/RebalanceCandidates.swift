@@ -29,7 +29,8 @@ struct RebalanceCandidates {
         }
     }
 
-    /// True for a healthy pod that is not a primary, and has no volumes and no do-not-evict annotation.
+    /// True for a healthy pod that has no volumes and no do-not-evict annotation, and is not the primary of a database
+    /// or similar system.
     private static func isOrdinary(_ pod: Pod) -> Bool {
         pod.isHealthy && pod.phase == .running && pod.drainBehavior == .moves && !pod.isPrimary
             && pod.doNotEvictAnnotation == nil

@@ -34,8 +34,8 @@ package struct RebalanceSummary: Hashable, Sendable, Codable {
 }
 
 extension SimulatedScheduler {
-    /// The cluster after all waves, with the pods where the scheduler would put them instead of at their planned
-    /// targets.
+    /// Simulates the cluster after all waves. Each evicted pod is put on the node that the scheduler would choose,
+    /// which may differ from the target node in the plan.
     fileprivate static func cluster(after plan: Plan, in cluster: Cluster) -> Cluster {
         var scheduler = SimulatedScheduler(cluster)
         for (index, wave) in plan.waves.enumerated() {

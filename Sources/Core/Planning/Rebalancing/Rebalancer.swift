@@ -1,24 +1,27 @@
 package import ClusterModel
 
-/// Proposes, one at a time, safe and useful moves of pods from full nodes to emptier ones.
+/// Proposes moves of pods from full nodes to emptier ones, one move at a time.
 ///
-/// After a run, the last node is empty and the first ones are full. Evenkeel can only evict; the scheduler picks the
-/// node. So a pod is chosen if its replacement is expected on a much emptier node.
+/// After a run, the node that was drained last is empty, and the nodes that were drained first are full. Evenkeel can
+/// only evict a pod, and the scheduler picks the new node. So a pod is proposed only if the scheduler is expected to
+/// pick a much emptier node.
 package struct Rebalancer: IteratorProtocol {
     /// The maximum number of moves in one run.
     package static let maxMoves = 50
-    /// A move must gain at least this fraction of a node's capacity. The gain is the source node's utilization before
-    /// the move, minus the target node's utilization after it.
+    /// A pod is moved only if its new node is clearly emptier. After the move, the new node's utilization must be at
+    /// least this much below the old node's utilization before the move. 0.1 means 10 percentage points.
     private static let minGain = 0.1
-    /// The number of fullest nodes that are considered as sources.
+    /// Pods are moved away only from the fullest nodes. At most this many of those nodes are considered.
     private static let maxSources = 50
 
     private var scheduler: SimulatedScheduler
     private let isMovable: [Bool]
     private let commonNodes: [Int]
 
+    /// Prepares the rebalancing, and finds the pods that can be moved without an outage.
+    ///
     /// - Parameters:
-    ///   - defaultBudget: The limit for workloads without a PDB. Nil means no limit.
+    ///   - defaultBudget: How many pods of a workload without a PDB may be down at once. Nil means no limit.
     ///   - spared: Workloads that must not be moved.
     package init(_ cluster: Cluster, defaultBudget: CountOrPercent?, sparing spared: Set<WorkloadID> = []) {
         let scheduler = SimulatedScheduler(cluster)
@@ -55,8 +58,8 @@ package struct Rebalancer: IteratorProtocol {
         return nil
     }
 
-    /// The best move of a pod away from `node`. After the best move, the higher utilization of source and target is as
-    /// low as possible.
+    /// Chooses the best pod to move away from `node`, and its new node. The best move is the one after which the fuller
+    /// of the two nodes has the lowest utilization.
     private mutating func bestMove(from node: Int) -> (pod: Int, place: Int)? {
         let limit = scheduler.utilization(node) - Self.minGain
         var best: (pod: Int, place: Int, peak: Double)?

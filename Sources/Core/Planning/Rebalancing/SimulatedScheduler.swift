@@ -48,7 +48,7 @@ struct SimulatedScheduler {
 
     mutating func cordon(_ nodes: [Int]) { for node in nodes { isSchedulable[node] = false } }
 
-    /// Takes the pod from its node.
+    /// Removes the pod from its node in the simulation, and frees its capacity.
     mutating func remove(_ pod: Int) {
         let node = nodeOfPod[pod]
         free.add(amounts(of: pod, on: node), pod, to: node)
@@ -63,8 +63,9 @@ struct SimulatedScheduler {
         nodeOfPod[pod] = node
     }
 
-    /// The table in which to look up the pod's requests on this node. On a node other than its original one, the pod is
-    /// a replacement from the pod template. The template may request other amounts.
+    /// Returns the resource table that holds the pod's requests on this node. On its original node, the pod has its
+    /// current requests. On any other node, the pod is recreated from the pod template, which may request other
+    /// amounts.
     private func amounts(of pod: Int, on node: Int) -> ResourceAmountMatrix {
         indexed.initialNode[pod] == node ? indexed.currentRequests : indexed.requests
     }

@@ -10,6 +10,8 @@ struct ActiveWaivers: Sendable {
     private let waivesPlacement: Bool
     private let ownCordons: [Waiver]
 
+    /// Collects the policy's waivers (accepted findings) that have not expired at `moment`.
+    ///
     /// - Parameter ownCordons: The waivers for cordons that the plan's author has set and that still exist; see
     ///   `MaintenancePolicy.ownCordons(in:)`. Other waivers with a `cordonOwner` are ignored.
     init(policy: MaintenancePolicy, moment: Instant, ownCordons: [Waiver] = []) {
@@ -39,16 +41,16 @@ struct ActiveWaivers: Sendable {
     /// without a PDB.
     static let budgetRules: [Finding.Rule] = [.impossibleBudget, .exhaustedBudget, .unhealthyPods, .uncountedBudget]
 
-    /// The rules for a pod that fits on no other node.
+    /// The finding rules which report that a pod fits on no other node.
     static let placementRules: [Finding.Rule] = [
         .pinnedPod, .noCapacity, .podAffinity, .podAntiAffinity, .topologySpread, .volume, .hostPort, .budgetDeadlock,
     ]
 
-    /// The rules for a node that another tool or user has cordoned or maintains.
+    /// The finding rules which report that another tool or user has cordoned a node, or is maintaining it.
     static let externalRules: [Finding.Rule] = [.externalCordon, .externalMaintenance]
 
-    /// Whether the user has accepted that this PDB or workload allows no eviction. The plan may then evict one of its
-    /// pods at a time anyway.
+    /// Whether the user has accepted a finding that says that this PDB or workload allows no eviction. If so, the plan
+    /// may evict its pods anyway, one at a time.
     func waivesLimit(of subject: String) -> Bool { Self.budgetRules.contains { waives($0, [subject]) } }
 
     /// What happens to the pod after its eviction, given the findings that the user has accepted.
@@ -72,8 +74,8 @@ enum PodEvictionOutcome: UInt8, Sendable {
 }
 
 extension ActiveWaivers {
-    /// The related finding rules. If the user has accepted a finding of one of these rules, a finding of `rule` is
-    /// accepted too.
+    /// The finding rules that are related to `rule`. If the user has accepted a finding of a related rule, a finding of
+    /// `rule` is accepted too.
     private static func relatedRules(of rule: Finding.Rule) -> [Finding.Rule] {
         if budgetRules.contains(rule) { return budgetRules }
         if placementRules.contains(rule) { return placementRules }

@@ -3,8 +3,8 @@ import ClusterModel
 /// How many pods of a group may be down because of evictions. The limit is a PDB, or the default limit that Evenkeel
 /// applies to a workload without a PDB.
 struct DisruptionLimit {
-    /// The PDB's `NAMESPACE/NAME`. If there is no PDB, the display name of the workloads that share Evenkeel's default
-    /// limit.
+    /// The PDB's `NAMESPACE/NAME`. For workloads without a PDB, to which Evenkeel applies its own disruption limit: the
+    /// display name of those workloads.
     var name: String
     /// The PDB. Nil if this is the limit that Evenkeel applies to a workload without a PDB.
     var budget: BudgetID?
@@ -20,40 +20,41 @@ struct DisruptionLimit {
     /// True if an unready pod may be evicted without counting against the limit.
     var allowsEvictingUnready: Bool
     var isCurrent = true
-    /// Set if the PDB needs the replica count of a pod's controller, but that controller has none. The value is the
-    /// controller's kind.
+    /// The kind of a controller that has no replica count, such as `Job`. Set only if the PDB selects a pod of that
+    /// controller, and needs the replica count to compute its status.
     var uncountableKind: String?
-    /// The number of selected pods of each workload that has a replica count.
+    /// For each workload that has a replica count: how many of its pods this disruption limit covers.
     var workloads: [WorkloadID: Int] = [:]
     /// `disruptionsAllowed` from the PDB's status. Nil if the status is missing or outdated.
     var allowedByStatus: Int?
 
-    /// The Kubernetes operator that manages the PDB, and lets the pods of a cordoned node be evicted. If set, the limit
-    /// allows one node at a time, instead of a number of pods.
+    /// The Kubernetes operator (a controller) that manages the PDB, and relaxes it for the pods of a cordoned node. If
+    /// set, all covered pods of one node may be evicted, but only on one node at a time.
     var managingOperator: DisruptionBudget.ManagingOperator?
-    /// The Kubernetes operator that manages the PDB, if a cordon is not enough to make it relax the PDB. It waits for
-    /// another condition.
+    /// The Kubernetes operator that manages the PDB. Set only if this operator does not relax the PDB for a cordon
+    /// alone, but waits for a further condition.
     var conditionalOperator: DisruptionBudget.ManagingOperator?
     /// The reason why the Kubernetes operator that manages the PDB will not allow an eviction.
     var operatorBlocker: EvictionBlockReason?
-    /// A PVC that only one node can mount. It prevents the managing Kubernetes operator from live-migrating the
-    /// workload.
+    /// A PVC of a virtual machine that only one node can mount. Because of this PVC, the managing Kubernetes operator
+    /// cannot live-migrate the virtual machine.
     var exclusiveClaim: ClaimID?
 
     /// True if several workloads share this limit, for example single-pod workloads behind one Service.
     var isShared = false
-    /// How many pods of one node may be down together. Unlike `allowed`, this is not lowered to keep a quorum.
+    /// How many of the covered pods on one node may be down together. `allowed` may be smaller, because `allowed` is
+    /// lowered to keep a workload's quorum.
     var allowedOnNode = 0
-    /// True if all of the limit's pods on one node may stay down for that node's whole maintenance, even if they exceed
-    /// `allowed`.
+    /// True if all covered pods on one node may stay down during that node's whole maintenance, even if their number
+    /// exceeds `allowed`.
     var toleratesNodeOutage = false
 
     /// The index of an unhealthy pod of a workload without a PDB. Set only if Evenkeel allows one eviction although
     /// this pod is already down.
     var unhealthyPod: Int?
 
-    /// The value that `allowed` would have if the user had not overridden the limit with a waiver. Nil if there is no
-    /// such waiver.
+    /// The number of evictions that the limit itself allows at once. Set only if the user has overridden the limit with
+    /// a waiver (an accepted finding), which raises `allowed`.
     var allowedWithoutWaiver: Int?
     /// The name that the user gives in a waiver to override this limit: the `NAMESPACE/NAME` of the PDB or of the
     /// workload.
@@ -76,6 +77,8 @@ struct DisruptionLimit {
 }
 
 extension DisruptionLimit {
+    /// Creates the disruption limit for a PDB, and computes how many evictions the PDB allows.
+    ///
     /// - Parameters:
     ///   - ended: The finished pods that the PDB selects and whose controllers have no replica count.
     ///   - absent: The cluster components that are not running. The Kubernetes operator that manages the PDB may depend
@@ -126,8 +129,8 @@ extension DisruptionLimit {
         pods.lazy.flatMap { cluster.volumes(of: cluster.pods[$0]) }.first { !$0.isForManyNodes }?.claim
     }
 
-    /// Records that a Kubernetes operator will relax the PDB during a drain. A PDB that blocks evictions only because
-    /// pods are unhealthy stays blocking.
+    /// Records that a Kubernetes operator will relax the PDB during a drain. If the PDB allows no eviction only because
+    /// pods are unhealthy, it still blocks the drain.
     private mutating func delegate(to manager: DisruptionBudget.ManagingOperator) {
         if manager.condition != nil {
             conditionalOperator = manager
@@ -150,16 +153,16 @@ extension DisruptionLimit {
             (expected, healthy) = (groups.desired, groups.healthy)
         } else if let members = cluster.serviceGroups[workload] {
             isShared = true
-            // Several workloads share this limit, and one of them may have no pod at the moment. Its replicas still
-            // count as expected.
+            // Several workloads share this disruption limit, and some of them may have no pod at the moment. Find those
+            // workloads, because their desired replicas must still be added to the expected pods.
             let empty = members.filter { counts.workloads[$0] == nil }
             expected = empty.reduce(counts.desired) { $0 + (cluster.workloads[$1]?.replicas ?? 0) }
         } else {
             expected = cluster.workloads[workload]?.replicas ?? pods.count
         }
-        // This limit is only Evenkeel's default and not a real PDB, so it must not block a node forever. In three
-        // cases, all of its pods on a node may be down during that node's maintenance. The pods are interchangeable, or
-        // they all run on that node, or several workloads share the limit.
+        // This limit is only Evenkeel's default and not a real PDB, so it must not block a node forever. So in three
+        // cases, all covered pods on a node may be down during that node's maintenance:
+        // the pods are interchangeable; all pods run on that one node; several workloads share the limit.
         let home = pods.first.map { cluster.pods[$0].node }
         toleratesNodeOutage =
             isShared || workload.hasInterchangeablePods || pods.allSatisfy { cluster.pods[$0].node == home }
@@ -222,8 +225,8 @@ private struct DisruptionPodCounts {
         if pod.phase != .pending { unready += 1 }
     }
 
-    /// Adds the desired replicas of `pod`'s workload to `desired`, once for each workload. If the workload has no
-    /// replica count, adds `count`, the number of pods with this template.
+    /// Adds the desired replicas of `pod`'s workload to `desired`, unless that workload was already added. If the
+    /// workload has no replica count, adds `count` instead: the number of pods that have the same template as `pod`.
     private mutating func add(_ pod: Pod, _ count: Int, in cluster: Cluster) {
         guard let owner = pod.owner else { return }
         if !owner.isCountable { uncountableKind = uncountableKind ?? owner.kind }

@@ -14,8 +14,8 @@ struct DisruptionLimitTable {
     /// For each pod: the index of the disruption limit (such as a PDB) that its eviction counts against. -1 if there is
     /// none.
     private var firstLimit: [Int32]
-    /// For a pod that several PDBs select: the PDBs other than the one in `firstLimit`. Filled only if the user has
-    /// accepted the overlap, so that the pod may be evicted.
+    /// For a pod that several PDBs select: all of those PDBs except the one in `firstLimit`. Such a pod has an entry
+    /// only if the user has accepted its eviction despite the overlapping PDBs.
     private var extraLimits: [Int: [Int]] = [:]
     /// For each pod that several PDBs select: these PDBs. The API server refuses to evict such a pod.
     private(set) var overlappingBudgets: [Int: [Int]] = [:]
@@ -27,8 +27,9 @@ struct DisruptionLimitTable {
         var memo = SelectorMatchCache()
         let selecting = cluster.mapByTemplate { memo.selecting($0, selection.budgets) }
         var members: [[Int]] = Array(repeating: [], count: cluster.budgets.count)
-        // Also collect, for each PDB, the finished pods whose controller has no replica count. Kubernetes' disruption
-        // controller looks up the controllers of finished pods too, and fails on such a pod.
+        // For each PDB, also collect the finished pods whose controller has no replica count. Kubernetes' disruption
+        // controller asks for the replica count even for finished pods. Such a pod can therefore make the PDB's status
+        // calculation fail.
         var ended = members
         for (pod, budgets) in selecting.enumerated() where !budgets.isEmpty {
             if !cluster.pods[pod].isFinished {
@@ -82,7 +83,8 @@ struct DisruptionLimitTable {
         perNodeLimits.isEmpty || !perNodeLimits.contains(limit) ? rounds * allowed[limit] : 1
     }
 
-    /// How many pods of one node under this disruption limit may stay down for the node's whole maintenance.
+    /// How many pods of one node may stay down during that node's whole maintenance, according to this disruption limit
+    /// (such as a PDB).
     func allowedOnNode(_ limit: Int) -> Int { max(allowed[limit], limits[limit].allowedOnNode) }
 
     /// Calls `body` with each disruption limit (such as a PDB) that the pod's eviction counts against.

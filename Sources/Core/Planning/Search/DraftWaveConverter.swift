@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Converts draft waves into plan waves: replaces indices with names, and adds the reason for each wave.
+/// Converts the waves that the search has found into the waves of a plan. Replaces node and pod indices with names, and
+/// adds the reason for each wave.
 struct DraftWaveConverter {
     let indexed: IndexedCluster
     let ledger: DisruptionLimitTable

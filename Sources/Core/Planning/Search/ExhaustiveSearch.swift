@@ -8,7 +8,7 @@ struct ExhaustiveSearch {
     }
 
     private var seen: Set<SearchPosition> = []
-    /// The number of pod placements that may still be tried.
+    /// How many more pod placements the search may try before it gives up.
     private var remainingSteps: Int
     private(set) var best: (draft: PlanDraft, end: WaveSearchState)
     private let task: NodesToDrain
@@ -35,8 +35,8 @@ struct ExhaustiveSearch {
         }
     }
 
-    /// The node sets to try as the next wave: single nodes, and also groups of nodes if pods have inter-pod rules.
-    /// Control-plane nodes go first, each in its own wave.
+    /// The sets of nodes to try as the next wave. Each single node is tried. If pods have inter-pod rules, such as
+    /// affinity, sets of several nodes are tried too. Control-plane nodes go first, each in its own wave.
     private func groups(of draft: PlanDraft, _ state: WaveSearchState) -> [[Int]] {
         let members = draft.unplanned.filter { task.controlPlane.contains($0) }
         let hasWorkersOut = draft.waves.contains { !$0.isControlPlane }

@@ -1,9 +1,9 @@
-/// Finds nodes with enough free capacity quickly. Each entry of the tree holds the maximum free amount of the nodes
-/// below it.
+/// A tree for quickly finding nodes with enough free capacity. The leaves are the cluster's nodes. For each resource, a
+/// tree entry holds the highest free amount among the leaves below it.
 struct FreeCapacityIndex {
     /// One level of the tree. The lowest level has one entry for each node.
     private struct TreeLevel {
-        /// The index of the level's first entry.
+        /// The position of this tree level's first entry, in the flat list of all tree entries.
         var start: Int
         var count: Int
     }
@@ -19,7 +19,7 @@ struct FreeCapacityIndex {
 
     private let width: Int
     private let levels: [TreeLevel]
-    /// The maximum free amounts, by entry and resource.
+    /// For each tree entry and resource: the highest free amount among the cluster nodes below that entry.
     private var maxFree: [Int64]
 
     var isUsed: Bool { !levels.isEmpty }
@@ -54,7 +54,8 @@ struct FreeCapacityIndex {
             entry /= Self.fanOut
             let common = (row.start + entry) * width + column
             let before = maxFree[common]
-            // The parent's maximum comes from another child, so it does not change.
+            // Stop updating the tree here. Another child holds the parent entry's maximum, and the new value does not
+            // exceed it. So the parent does not change.
             if new <= before, old < before { return }
             if new < before {
                 let children = entry * Self.fanOut..<min(below.count, (entry + 1) * Self.fanOut)
@@ -66,8 +67,8 @@ struct FreeCapacityIndex {
         }
     }
 
-    /// Converts a row of `requests` for ``first(from:having:)``. Resources that are not requested match every node in
-    /// the index.
+    /// Converts one pod's requests (a row of `requests`) into the amounts that ``first(from:having:)`` searches for. A
+    /// resource that the pod does not request gets an amount that every node in the index has.
     func query(_ requests: ResourceAmountMatrix, _ row: Int) -> [Int64] {
         (0..<width).map { requests[row, $0] > 0 ? requests[row, $0] : Self.absent + 1 }
     }
@@ -89,7 +90,7 @@ struct FreeCapacityIndex {
         var (height, entry, row) = (0, start, levels[0])
         while entry < row.count {
             let amounts = (row.start + entry) * width
-            // Check CPU and memory first, because they usually decide.
+            // Check CPU and memory first, because they usually decide whether a pod fits.
             var covers = maxima[amounts] >= needed[0] && maxima[amounts + 1] >= needed[1]
             if covers { for column in 2..<width where maxima[amounts + column] < needed[column] { covers = false } }
             if covers, height == 0 { return entry }

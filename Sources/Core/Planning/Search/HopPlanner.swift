@@ -11,21 +11,23 @@ package struct HopPlanner: Sendable {
     private let playbook: EmbeddedPlaybook?
     private let createdAt: Instant
     private let estimates: DurationEstimates
-    /// The maximum number of search strategies to try.
+    /// The maximum number of strategies to try in the search for waves.
     package var effort = HopPlanner.defaultEffort
     /// How much information the plan contains besides its waves.
     package var detail = PlanDetailLevel.everything
     /// The findings of the playbook's checks on the nodes. See `Planner.machineFindings`.
     var machineFindings: [Finding] = []
-    /// The waivers that let the plan include nodes that its author has already cordoned. See
+    /// The waivers (accepted findings) that let the plan include nodes that the plan's author has already cordoned. See
     /// `MaintenancePolicy.ownCordons(in:)`.
     var ownCordons: [Waiver] = []
-    /// If set, the search runs this verification on each better candidate plan that it finds. It keeps only candidates
-    /// that pass.
+    /// An optional function that verifies candidate plans. If set, the search calls it whenever it finds a better
+    /// candidate, and keeps only candidates that pass.
     var draftProof: PlanVerification?
 
     package static let defaultEffort = 800
 
+    /// Creates a planner for one pass over the requested nodes.
+    ///
     /// - Parameters:
     ///   - playbook: The steps to run on each node. They are stored in the plan.
     ///   - createdAt: The time when the cluster was read. Waivers (accepted findings) that have expired by this time

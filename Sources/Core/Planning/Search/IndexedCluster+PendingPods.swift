@@ -1,11 +1,13 @@
 import ClusterModel
 
-/// A pod that is Pending for lack of capacity is ahead in the scheduler's queue. It takes a drained node as soon as that is
-/// uncordoned, so an evicted pod that waits for this node could stay Pending for good.
+/// Handles pods that were already Pending for lack of capacity before the drain. Such a pod is ahead in the scheduler's
+/// queue, and takes the room on a drained node as soon as the node is uncordoned. An evicted pod that needs to return
+/// to that node could then stay Pending forever.
 extension IndexedCluster {
-    /// The Pending pods that the scheduler would put on the empty node before `pod`.
+    /// The Pending pods that the scheduler would put on the drained node before `pod`, once the node is back.
     ///
-    /// Pods of the same workload do not count: the workload has as many running pods in both cases.
+    /// Pods of the same workload as `pod` are left out. If one of them takes the place of `pod`, the workload still has
+    /// the same number of running pods.
     func pendingPods(aheadOf pod: Int, on node: Int) -> [Int] {
         if podsPendingForCapacity.isEmpty { return [] }
         let evicted = cluster.pods[pod]
@@ -20,7 +22,8 @@ extension IndexedCluster {
 }
 
 extension InitialPodPlacement {
-    /// Pods without a node that fit on none of the open nodes which they may use.
+    /// The unscheduled pods that are Pending for lack of capacity: no schedulable node that meets their requirements
+    /// has enough room.
     func podsPendingForCapacity(
         in cluster: Cluster,
         filters: NodeFilters,

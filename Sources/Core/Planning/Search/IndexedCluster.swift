@@ -2,7 +2,8 @@ import ClusterModel
 
 /// The cluster in the form that the search needs: nodes, pods and resources are array indices.
 final class IndexedCluster: Sendable {
-    /// The cluster with each pod as its controller would recreate it, because these replacements have to fit.
+    /// The cluster, with each pod changed to the replacement that its controller would create. After an eviction it is
+    /// the replacement that must fit on a node, and its requests may differ.
     let cluster: Cluster
     let nodeIndex: [String: Int]
     /// The resource names, in the order of the table columns.
@@ -27,9 +28,11 @@ final class IndexedCluster: Sendable {
     let evictionResult: [PodEvictionOutcome]
     /// True if the user has accepted, with a waiver, that some pod stays Pending until its own node is back.
     let hasWaivedWaits: Bool
-    /// The rare properties of each pod that a plan reports. Indexed by pod.
+    /// For each pod: flags for uncommon properties that the plan warns about, such as a missing controller or an
+    /// `emptyDir` volume.
     let flags: [PodWarningFlags]
-    /// The class of each pod. Pods of one class have equal requests and node requirements. Empty in small clusters.
+    /// For each pod: the number of its class. Pods of one class have equal requests and node requirements, so the
+    /// search can reuse results for them. Empty in small clusters.
     let equivalenceClass: [Int32]
     /// The nodes that run a primary pod, such as that of a database.
     let primaryNodes: Set<Int>
@@ -39,13 +42,17 @@ final class IndexedCluster: Sendable {
     /// The pods that are the only backend of an admission webhook for Node objects. Such a pod must not stay Pending
     /// until its node is back: the uncordon would need the webhook.
     let soleNodeWebhookPods: Set<PodID>
-    /// The weight of each resource: one divided by the average capacity of a node.
+    /// For each resource: a factor that makes amounts of different resources comparable. The factor is 1 divided by the
+    /// average capacity of a node.
     let scale: [Double]
-    /// The size of each pod, as its share of an average node summed over all resources.
+    /// The size of each pod as one number. Each request is divided by the capacity of an average node, and the results
+    /// are added up.
     let size: [Double]
 
-    /// - Parameter letsPodsWait: Whether the drained nodes return to service, so that evicted pods may stay Pending
-    ///   until then.
+    /// Converts the cluster into the indexed form that the search for waves uses.
+    ///
+    /// - Parameter letsPodsWait: True if the drained nodes return to service. An evicted pod may then stay Pending
+    ///   until its own node is back.
     init(_ present: Cluster, waivers: ActiveWaivers, letsPodsWait: Bool) {
         let cluster = present.withReplacementPods.countingUnreadWorkloads
         self.cluster = cluster
@@ -97,8 +104,8 @@ final class IndexedCluster: Sendable {
     }
 
     /// Computes what happens to each pod after its eviction. The user may have accepted that a pod stays Pending until
-    /// its own node is back. That acceptance is ignored if the node would reject the pod, or if the uncordon needs the
-    /// pod's webhook.
+    /// its own node is back. That acceptance is ignored if the node would reject the pod. It is also ignored if the pod
+    /// serves an admission webhook that is needed to uncordon the node.
     private static func evictionResults(
         of cluster: Cluster,
         _ waivers: ActiveWaivers,
@@ -164,7 +171,8 @@ extension IndexedCluster {
         return nominatedPods.reduce(0) { $0 + (cluster.pods[$1].priority < rank ? 0 : requests[$1, resource]) }
     }
 
-    /// Whether the pod still fits on the node after the capacity for nominated pods is subtracted.
+    /// Whether the pod still fits on the node, without the capacity that the scheduler reserves for Pending pods with
+    /// this node as `nominatedNodeName`.
     func respectsReservations(_ pod: Int, on node: Int, in free: ResourceAmountMatrix) -> Bool {
         if initial.nominatedPods[node] == nil { return true }
         return resources.indices.allSatisfy { column in
@@ -192,13 +200,15 @@ struct InitialPodPlacement: Sendable {
     private(set) var terminatingPods: [[Int]]
     /// By node: the Pending pods that have it as their `nominatedNodeName`. Usually empty.
     private(set) var nominatedPods: [Int: [Int]] = [:]
-    /// For each counter of `InterPodRules`: the number of matching pods in each topology domain. All counters share one
-    /// flat array.
+    /// The pod counts for inter-pod rules, such as anti-affinity: for each rule's counter, the number of matching pods
+    /// in each topology domain. All counts are stored in one flat array; see `InterPodRules`.
     private(set) var counts: [Int32]
-    /// For each counter of `InterPodRules`: the number of matching pods in all topology domains together. Counters for
-    /// pod affinity also include unscheduled pods.
+    /// For each counter of an inter-pod rule (see `InterPodRules`): the number of matching pods in all topology domains
+    /// together. Counters for pod affinity also include unscheduled pods.
     private(set) var totals: [Int32]
 
+    /// Records the current node of each pod, and adds up the requests on each node.
+    ///
     /// - Parameter requests: The current requests of the pods.
     fileprivate init(
         _ cluster: Cluster,
@@ -246,9 +256,11 @@ struct InitialPodPlacement: Sendable {
         }
     }
 
-    /// Adds a pod to the counters of the inter-pod rules. A terminating pod does not satisfy the affinity of other
-    /// pods, but is still added to the totals. So it blocks the scheduler's exception for the first pod of a group with
-    /// affinity to itself.
+    /// Adds a pod to the counts of matching pods for inter-pod rules, such as affinity.
+    ///
+    /// A terminating pod does not satisfy the affinity of other pods, but is still added to `totals`. The reason: the
+    /// scheduler lets a pod with affinity to its own group start alone only if no matching pod exists. A terminating
+    /// pod still exists.
     private mutating func count(_ pod: Int, on node: Int?, _ relations: InterPodRules, isEnding: Bool) {
         if relations.ruleSetOfPod[pod] == 0 { return }
         let kind = relations.ruleSets[Int(relations.ruleSetOfPod[pod])]

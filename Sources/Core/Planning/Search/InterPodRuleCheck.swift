@@ -10,12 +10,13 @@ struct PlacementRules: OptionSet, Hashable {
     static let capacity = Self(rawValue: 32)
     /// The rule that PDBs let the pods move only one after another, and not all at once.
     static let rounds = Self(rawValue: 64)
-    /// The pod's node requirements, such as its node selector. This rule applies only if they allow no node except the
-    /// pod's current one.
+    /// The pod's node requirements, such as its node selector. The search ignores this rule only for a pod whose
+    /// requirements allow no node except its current one.
     static let node = Self(rawValue: 128)
 }
 
-/// Checks one pod against the inter-pod rules, on one node after another.
+/// Checks whether one pod satisfies the inter-pod rules, such as affinity and topology spread, on a node. One instance
+/// is reused for all candidate nodes of the pod.
 struct InterPodRuleCheck {
     private let rules: InterPodRules.RuleSet
     private let relaxed: PlacementRules
@@ -24,13 +25,15 @@ struct InterPodRuleCheck {
     /// True if the pod may start although its affinity is unmet. The scheduler allows that if no pod matches the
     /// affinity terms yet, and the pod matches them itself.
     private let isFirst: Bool
-    /// The pod's old node, if pods that satisfy its affinity leave that node later than the pod. The affinity then
-    /// counts as met in that node's topology domain.
+    /// The node from which the pod is evicted. Set only if the pods that satisfy its affinity are evicted from that
+    /// node later. Those pods are still running, so the affinity is met in that node's topology domain.
     private let origin: Int?
 
+    /// Prepares to check `pod` against the inter-pod rules, such as affinity, on its candidate nodes.
+    ///
     /// - Parameters:
-    ///   - mayBeFirst: Whether the pod may start without a match for its affinity, as the first pod of a group with
-    ///     affinity to itself.
+    ///   - mayBeFirst: Whether the pod may start although no pod matches its affinity. The scheduler allows that for
+    ///     the first pod of a group whose pods have affinity to each other.
     ///   - loose: If true, topology spread is not checked here, but only when the wave is complete.
     ///   - origin: The pod's current node, if pods that satisfy its affinity leave that node later than this pod.
     init(

@@ -1,10 +1,13 @@
-/// The current values of the inter-pod rule counters while the search moves pods.
+/// For each inter-pod rule, such as anti-affinity: the number of matching pods in each topology domain. The counts are
+/// updated while the search moves pods.
 struct InterPodRuleCounts {
     private let relations: InterPodRules
     private(set) var counts: [Int32]
-    /// The total of each counter over all domains. Affinity counters also include unscheduled pods.
+    /// For each counter of an inter-pod rule: the number of matching pods in all topology domains together. Counters
+    /// for pod affinity also include unscheduled pods.
     private(set) var totals: [Int32]
-    /// For each topology domain: the number of its nodes that the counter considers. Indexed like `counts`.
+    /// For each topology spread constraint and topology domain: the number of nodes that the constraint includes.
+    /// Indexed like `counts`.
     private var eligibleNodes: [Int32]
 
     init(_ relations: InterPodRules, _ initial: InitialPodPlacement, nodes: Int) {
@@ -29,7 +32,7 @@ struct InterPodRuleCounts {
 
     func hasNoRules(_ pod: Int) -> Bool { relations.ruleSetOfPod[pod] == 0 }
 
-    /// Adds a pod to a node (`change` is 1) or removes it (-1).
+    /// Updates the counts of matching pods when a pod is added to a node (`change` is 1) or removed from it (-1).
     mutating func countPod(_ pod: Int, on node: Int, by change: Int32) {
         if relations.ruleSetOfPod[pod] == 0 { return }
         add(relations.ruleSets[Int(relations.ruleSetOfPod[pod])].increments, node, change)
@@ -55,7 +58,7 @@ struct InterPodRuleCounts {
         )
     }
 
-    /// Removes a terminating pod that has ended.
+    /// Removes a pod from the counts of the inter-pod rules, once the pod has finished terminating.
     mutating func removeTerminated(_ pod: Int, on node: Int) {
         if relations.ruleSetOfPod[pod] == 0 { return }
         add(ruleSet(of: pod).increments, node, -1)
@@ -67,7 +70,8 @@ struct InterPodRuleCounts {
         add(relations.ruleSets[Int(relations.ruleSetOfPod[pod])].satisfies, node, change)
     }
 
-    /// Records that a topology domain has at least one pod of this counter at every moment of the wave.
+    /// Adds one pod to an affinity counter, for a topology domain in which some matching pod runs at every moment of
+    /// the wave. `index` is the position of that domain in `counts`.
     mutating func keepOne(of counter: Int, at index: Int) {
         totals[counter] += 1
         counts[index] += 1
@@ -81,8 +85,8 @@ struct InterPodRuleCounts {
         }
     }
 
-    /// Updates the counters that ignore cordoned nodes, when `node` is cordoned (`change` is -1) or uncordoned (1).
-    /// `remaining` lists the pods that stay on the node.
+    /// Updates the pod counts when `node` is cordoned (`change` is -1) or uncordoned (1). Affects only topology spread
+    /// constraints that ignore cordoned nodes. `remaining` lists the pods that stay on the node.
     mutating func countNode(_ node: Int, remaining: [Int], by change: Int32) {
         for counter in relations.countersIgnoringCordons {
             let index = relations.countIndex(counter, node)
@@ -99,12 +103,14 @@ struct InterPodRuleCounts {
 
     func hasDomain(_ counter: Int, _ node: Int) -> Bool { relations.countIndex(counter, node) >= 0 }
 
-    /// Whether both nodes are in the same topology domain, under the topology key of this counter.
+    /// Whether both nodes are in the same topology domain, such as a zone. `counter` identifies the inter-pod rule
+    /// whose topology key is used.
     func sharesDomain(_ counter: Int, _ node: Int, _ other: Int) -> Bool {
         hasDomain(counter, node) && relations.countIndex(counter, node) == relations.countIndex(counter, other)
     }
 
-    /// The lowest count of any domain. 0 if there are fewer domains than `minDomains`.
+    /// The lowest number of matching pods in any topology domain of this spread constraint. 0 if there are fewer
+    /// domains than `minDomains`.
     func minCount(_ spread: InterPodRules.SpreadRule) -> Int32 {
         let counter = relations.counters[spread.counter]
         var domains = 0

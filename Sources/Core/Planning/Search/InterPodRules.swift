@@ -8,14 +8,17 @@
 struct InterPodRules: Sendable {
     struct DomainCounter: Sendable {
         var domains: Int
-        /// The start of this counter in the flat array of all counts.
+        /// This counter has one pod count for each topology domain. `offset` is the position of its first count in the
+        /// flat array that all counters share.
         var offset: Int
-        /// The number of topology domains. The counter has one count for each domain.
+        /// The number of topology domains, such as zones. For each domain, this counter stores one count of matching
+        /// pods.
         var width: Int
-        /// The index of the node set whose pods this counter counts. -1 means all nodes.
+        /// Identifies the set of nodes on which this counter counts pods. A topology spread constraint may include only
+        /// some nodes. -1 means all nodes.
         var eligible: Int
-        /// True for the counter of a topology spread constraint. It leaves out pods that stay Pending until their own
-        /// node is back.
+        /// True if this counter counts pods for a topology spread constraint. Such a counter leaves out pods that stay
+        /// Pending until their own node is back.
         var isSpread: Bool
         /// True if the counter leaves out cordoned nodes and the pods on them.
         var ignoresCordonedNodes: Bool
@@ -31,25 +34,30 @@ struct InterPodRules: Sendable {
 
     /// The inter-pod rules that a group of pods share.
     struct RuleSet: Hashable, Sendable {
-        /// The counters that a pod with this rule set increments in the topology domain of its node.
+        /// The counters that count a pod with this rule set. A counter holds the number of pods that match one
+        /// inter-pod rule in each topology domain.
         var increments: [Int] = []
-        /// The affinity counters that a pod with this rule set increments, because it matches the affinity terms of
-        /// other pods.
+        /// The indices of the pod affinity counters that count this pod. The pod matches the affinity terms behind
+        /// these counters, and so satisfies the affinity of other pods.
         var satisfies: [Int] = []
-        /// The counters that must be zero in the pod's domain.
+        /// The indices of the counters for pods that this pod must avoid, for example because of anti-affinity. Each
+        /// must be zero in the topology domain of the pod's node.
         var avoids: [Int] = []
-        /// The counters of conflicting host ports, which must be zero on the node.
+        /// The indices of the counters for pods whose host ports conflict with this pod's. Each must be zero on the
+        /// pod's node.
         var ports: [Int] = []
-        /// The affinity counters that must be above zero in the pod's domain.
+        /// The indices of the counters for pods that this pod needs because of its pod affinity. Each must be above
+        /// zero in the topology domain of the pod's node.
         var needs: [Int] = []
         /// True if the pod matches all of its own affinity terms.
         var matchesOwnAffinity = false
         var spreads: [SpreadRule] = []
-        /// The counters for `ReadWriteOnce` volumes that the pod shares with other pods. All users of such a volume
-        /// must be on one node.
+        /// The indices of the counters for `ReadWriteOnce` volumes that the pod shares with other pods. All pods that
+        /// use such a volume must be on one node.
         var sharedVolumes: [Int] = []
 
-        /// True if the rules depend on the whole wave, and are checked after all its pods are placed.
+        /// True if the pod has pod affinity, topology spread or a shared volume. These rules depend on where the other
+        /// pods of the wave go, so they are checked after all pods are placed.
         var needsWholeWaveCheck: Bool { !needs.isEmpty || !spreads.isEmpty || !sharedVolumes.isEmpty }
     }
 
@@ -59,12 +67,13 @@ struct InterPodRules: Sendable {
     let counters: [DomainCounter]
     /// For each topology key and node: the index of the node's domain. -1 if the node lacks that label.
     private let domainOf: [Int32]
-    /// Whether a node belongs to a node set that a topology spread constraint considers. Indexed by set and node.
+    /// Whether a topology spread constraint includes a node. Constraints that include the same nodes share one node
+    /// set. Indexed by node set and node.
     private let isEligible: [Bool]
     private let nodes: Int
-    /// The length of the flat array of all counts.
+    /// The length of the flat array that holds the pod counts of all inter-pod rules in all topology domains.
     let width: Int
-    /// The counters that ignore cordoned nodes.
+    /// The indices of the topology spread counters that leave out cordoned nodes and the pods on them.
     let countersIgnoringCordons: [Int]
 
     init(
@@ -88,7 +97,8 @@ struct InterPodRules: Sendable {
     /// True if no pod has inter-pod rules.
     var isEmpty: Bool { ruleSets.count == 1 }
 
-    /// The index of the node's domain in the flat array of counts. -1 if the counter ignores the node.
+    /// The position, in the flat array of pod counts, of this counter's value for the node's topology domain. -1 if the
+    /// counter ignores the node.
     func countIndex(_ counter: Int, _ node: Int) -> Int {
         let entry = counters[counter]
         let domain = Int(domainOf[entry.domains * nodes + node])

@@ -3,9 +3,10 @@ import ClusterModel
 /// Builds the `InterPodRules` of a cluster.
 struct InterPodRulesBuilder {
     private let cluster: Cluster
-    /// The template number of each pod. Pods of one template have the same rules.
+    /// For each pod: a number that identifies its pod template. Pods with the same template have the same inter-pod
+    /// rules.
     private let templateNumbers: [Int32]
-    /// The index of each pod's entry in `ruleSets`, or -1.
+    /// For each pod: the index of its entry in `ruleSets`. -1 if the pod has no entry.
     private var slots: [Int]
     private var ruleSets: [InterPodRules.RuleSet] = []
     private var counters: [InterPodRules.DomainCounter] = []
@@ -15,7 +16,8 @@ struct InterPodRulesBuilder {
     private var setNumbers: [SchedulingRequirements: Int] = [:]
     private var width = 0
 
-    /// The index of the topology in which each node is its own domain.
+    /// The index of the topology in which each node is a topology domain of its own. Rules that apply to a single node,
+    /// such as host ports, use this topology.
     private static let byNode = 0
 
     private init(_ cluster: Cluster) {
@@ -81,7 +83,11 @@ struct InterPodRulesBuilder {
         )
     }
 
-    /// - Parameter eligible: The set of nodes that a spread constraint counts. Other counters count all nodes.
+    /// Adds a counter, which holds the number of matching pods in each topology domain. Returns the index of the
+    /// counter.
+    ///
+    /// - Parameter eligible: For a topology spread constraint: the index of the set of nodes that it includes. -1 means
+    ///   all nodes.
     private mutating func addCounter(over domains: Int, eligible: Int = -1, leavesWithNode: Bool = false) -> Int {
         let count = self.domains[domains].count
         counters.append(
@@ -113,7 +119,8 @@ struct InterPodRulesBuilder {
         change(&ruleSets[slots[pod]])
     }
 
-    /// Each distinct term with the unfinished pods that have it, in order of first occurrence.
+    /// Groups the unfinished pods by their affinity or anti-affinity terms. Equal terms share one entry. The entries
+    /// are in the order in which the terms first occur.
     private func podsByTerm(_ terms: (Pod) -> [PodAffinityTerm]) -> [(term: PodAffinityTerm, pods: [Int])] {
         var numbers: [PodAffinityTerm: Int] = [:]
         var result: [(term: PodAffinityTerm, pods: [Int])] = []
@@ -145,7 +152,8 @@ struct InterPodRulesBuilder {
         }
     }
 
-    /// Anti-affinity is symmetric: a pod with the term and a pod that it selects must avoid each other.
+    /// Adds the counters for required pod anti-affinity. The rule is symmetric: a pod that has the term and a pod that
+    /// the term selects must avoid each other.
     private mutating func addAntiAffinity(_ index: PodSelectorIndex) {
         for (term, owners) in podsByTerm(\.podAntiAffinity) {
             let selected = selected(by: term, index)
@@ -259,7 +267,7 @@ extension InterPodRulesBuilder {
         return nodeSets.count - 1
     }
 
-    /// Adds one counter for each host port in use.
+    /// Adds a counter for each host port in use. The counter holds the number of pods on each node that bind the port.
     private mutating func addPorts() {
         var numbers: [HostPort: Int] = [:]
         let binders = cluster.podIndices { !$0.hostPorts.isEmpty }.filter { !cluster.pods[$0].isFinished }
@@ -279,8 +287,8 @@ extension InterPodRulesBuilder {
         }
     }
 
-    /// Adds two counters for each inline disk volume that pods on one node cannot share for writing. One counts all
-    /// pods that use the disk, and one counts the pods that write to it.
+    /// Adds counters for inline disk volumes that a pod cannot share with other pods on its node while it writes to
+    /// them. Each such disk gets two counters: one for all pods that use it, and one for the pods that write to it.
     private mutating func addDisks() {
         var users: [String: [Int]] = [:]
         for index in cluster.podIndices(whereTemplate: { !$0.exclusiveDisks.isEmpty })
@@ -310,8 +318,9 @@ extension InterPodRulesBuilder {
             }
         }
         for (_, all) in users.sorted(by: { $0.key < $1.key }) where all.count > 1 {
-            // Ignore a pod that is terminating on another node. The volume stays attached to that node until the pod is
-            // gone. The other pods must wait for that on any node, so it does not restrict their placement.
+            // Find the nodes of the pods that share the volume, but ignore terminating pods. The volume stays attached
+            // to a terminating pod's node until that pod is gone. This delays the other pods equally on every node, so
+            // it does not restrict their placement.
             let homes = Set(all.map { cluster.pods[$0] }.filter { !$0.terminating }.compactMap(\.node))
             let pods = all.filter { !cluster.pods[$0].terminating || cluster.pods[$0].node.map(homes.contains) == true }
             if pods.count < 2 { continue }

@@ -3,7 +3,7 @@
 /// The bounds assume that only the pods in `podsWaitingForNode` may stay Pending until their own node is back.
 struct MinimumCostCalculator {
     let bounds: MinimumPlanCost
-    /// The minimum number of evictions for a plan that also has the minimum number of waves. A plan with fewer
+    /// The minimum number of evictions among all plans that have the minimum number of waves. A plan with fewer
     /// evictions would need more waves.
     private let evictionsInFewestWaves: Int
     /// The number of pods that may stay Pending until their own node is back.
@@ -32,9 +32,9 @@ struct MinimumCostCalculator {
 
     /// The minimum number of evictions. Every pod moves at least once.
     ///
-    /// If the plan drains every schedulable node, the first evicted pods land on nodes that are drained later. So two
-    /// groups of pods move twice. One group is the pods of the first control-plane node. The other is the pods of the
-    /// first worker wave that no control-plane node accepts.
+    /// If the plan drains every schedulable node, the first evicted pods can only go to nodes that are drained later.
+    /// So two groups of pods must move twice. The first group is the pods of the first control-plane node. The second
+    /// group is the pods of the first worker wave, except those that can run on a control-plane node.
     ///
     /// - Parameter firstWorkers: The minimum number of workers in the first worker wave.
     private static func evictions(
@@ -68,8 +68,8 @@ struct MinimumCostCalculator {
             && evictions <= evictionsInFewestWaves && draft.earlyPrimaries == 0
     }
 
-    /// Whether the candidate plan is so close to the lower bounds that another search in a large cluster is not
-    /// worthwhile.
+    /// Whether the candidate plan has almost the minimum possible cost, in waves and evictions. In a large cluster,
+    /// another search is then not worthwhile.
     func areNearlyMet(by draft: PlanDraft) -> Bool {
         let (left, waves, rounds, evictions) = (draft.unplanned.count, draft.waves.count, draft.rounds, draft.evictions)
         return left == 0 && waves <= bounds.waves && rounds <= bounds.rounds + 1 + bounds.rounds / 40
@@ -104,9 +104,11 @@ struct MinimumCostCalculator {
         return counts.reduce(0) { max($0, ledger.limits[$1.key].rounds(for: $1.value) ?? 0) }
     }
 
-    /// The minimum number of eviction rounds: the sum of the rounds that each node needs alone, divided by the maximum
-    /// wave size. This holds because a wave needs as many rounds as its slowest node, and so at least the average of
-    /// its nodes.
+    /// A lower bound for the total rounds of evictions in a plan. Adds up the rounds that each node needs alone, and
+    /// divides the sum by the maximum number of nodes in a wave.
+    ///
+    /// This is a valid bound: a wave needs as many rounds as its slowest node, which is at least the average of its
+    /// nodes.
     private static func nodeRounds(
         _ indexed: IndexedCluster,
         _ ledger: DisruptionLimitTable,
@@ -120,8 +122,8 @@ struct MinimumCostCalculator {
         return (sum + task.limits.maxOut - 1) / task.limits.maxOut
     }
 
-    /// The minimum number of waves that the cluster's capacity requires. The nodes of one wave together cannot have
-    /// more capacity than the whole cluster has free.
+    /// The minimum number of waves that the cluster's capacity requires. One wave can take only as much node capacity
+    /// out of service as the whole cluster has free.
     ///
     /// Considers only nodes that are schedulable or in the plan. Ignores a resource that is overcommitted on any of
     /// those nodes.
@@ -130,7 +132,8 @@ struct MinimumCostCalculator {
         let planned = Set(nodes)
         let all = indexed.isSchedulable.indices.filter { indexed.isSchedulable[$0] || planned.contains($0) }
         return (0..<indexed.resources.count).reduce(nodes.isEmpty ? 0 : 1) { bound, column in
-            // Skip volume limits, because pods on the same node may share volumes.
+            // Skip volume attach limits. Pods on the same node may share a volume, so adding up their volumes could
+            // give a bound that is too high.
             if ResourceFit.driver(ofResource: indexed.resources[column]) != nil { return bound }
             var leaving: Int64 = 0
             var free: Int64 = 0

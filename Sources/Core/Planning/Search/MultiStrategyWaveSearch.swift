@@ -5,7 +5,8 @@ struct MultiStrategyWaveSearch {
     let ledger: DisruptionLimitTable
     /// The maximum number of strategies to try. Large clusters use fewer.
     var effort: Int
-    /// The number of eviction rounds that fit into the drain timeout.
+    /// The maximum number of rounds of evictions that fit into the drain timeout. In one round, as many pods are
+    /// evicted as the PDBs allow, and their replacements become Ready.
     var maxRounds: Int
     /// Checks a candidate plan. A candidate that fails does not replace the best candidate so far.
     var isValid: (PlanDraft) -> Bool
@@ -30,8 +31,9 @@ struct MultiStrategyWaveSearch {
         found.flatMap { isValid($0.draft) ? $0 : nil }
     }
 
-    /// Moves heavily loaded nodes to earlier waves. During a run, the real pod placement drifts from the plan. In a
-    /// nearly full cluster, the pods of such a node may no longer fit at the end.
+    /// Moves heavily loaded nodes to earlier waves. During a run, the scheduler places pods differently from the plan,
+    /// and the difference grows with each wave. In a nearly full cluster, the pods of a heavily loaded node may then
+    /// fit nowhere in a late wave.
     private func withFullNodesFirst(
         _ found: (draft: PlanDraft, end: WaveSearchState),
         from ready: WaveSearchState
@@ -50,8 +52,8 @@ struct MultiStrategyWaveSearch {
         return improvement.best
     }
 
-    /// The best candidate plan before `WaveMerger` combines waves. Each wave has only as many eviction rounds as its
-    /// slowest node needs.
+    /// Finds the best candidate plan, before `WaveMerger` combines waves. In this plan, nodes share a wave only if that
+    /// adds no round of evictions beyond what the slowest node needs alone.
     private func searchUnmerged(from start: WaveSearchState) -> (draft: PlanDraft, end: WaveSearchState) {
         var start = start
         var found = search(from: start)
@@ -82,11 +84,13 @@ struct MultiStrategyWaveSearch {
         return wider.draft.unplanned.count < found.draft.unplanned.count ? wider : found
     }
 
-    /// The maximum number of times that the search is repeated. Each repeat lets more pods stay Pending until their own
-    /// node is back. Several repeats are needed, because the control-plane nodes must be solved before the workers are
-    /// tried.
+    /// The maximum number of times that a failed search is repeated. Each repeat lets more pods stay Pending until
+    /// their own node is back. One repeat is not enough, because the workers are tried only after the control-plane
+    /// nodes have been planned.
     private static let maxWaitingRetries = 4
 
+    /// Runs the search strategies, and returns the best candidate plan with the simulated cluster after it.
+    ///
     /// - Parameter known: The result of an earlier search, in which fewer pods were allowed to stay Pending until their
     ///   node is back. In a large cluster, only the strategy of that result is tried again.
     private func search(
@@ -124,8 +128,9 @@ struct MultiStrategyWaveSearch {
     }
 
     private static let largeClusterPods = 1_000
-    /// In a large cluster, no further strategy starts once the search has made this many attempts for each node. If
-    /// most nodes cannot be drained, each strategy would otherwise retry them many times.
+    /// Limits the search time in a large cluster. No further strategy starts once the attempts to add a node to a wave
+    /// exceed this number for each node. Without this limit, every strategy would retry the nodes that cannot be
+    /// drained.
     private static let triesPerNode = 20
 
     private func searchedExhaustively(
@@ -151,7 +156,8 @@ struct MultiStrategyWaveSearch {
         return improvement.best
     }
 
-    /// The state after the draft's control-plane waves.
+    /// Simulates the control-plane waves of the candidate plan `draft`, and returns the state of the cluster after
+    /// them.
     private func stateAfterControlPlane(_ draft: PlanDraft, from start: WaveSearchState) -> WaveSearchState {
         var ready = start
         for wave in draft.waves where wave.isControlPlane { ready.replay(wave) }

@@ -1,7 +1,8 @@
-/// Decides in which order the search tries nodes. Nodes under PDBs with many remaining evictions go first.
+/// Decides in which order the search tries to add nodes to waves. A node goes early if its pods belong to a PDB under
+/// which many evictions are still to be done.
 struct NodeRanking {
-    /// For each disruption limit, such as a PDB: the number of eviction rounds that it still needs. That is its
-    /// remaining evictions, divided by the evictions that it allows at once.
+    /// For each disruption limit, such as a PDB: how many rounds of evictions its pods still need. For example, 6
+    /// remaining evictions with 2 allowed at once need 3 rounds.
     private var pressure: [Double]
     /// A random offset for each node's rank, so that search strategies try the nodes in different orders. It is scaled
     /// by `SearchStrategy.noise`.
@@ -32,7 +33,8 @@ struct NodeRanking {
         return late.isEmpty ? order : order.filter { !late.contains($0) } + order.filter(late.contains)
     }
 
-    /// The highest number of eviction rounds that any disruption limit of the node's pods still needs.
+    /// How urgent it is to drain the node. For each disruption limit (such as a PDB) of the node's pods, takes the
+    /// rounds of evictions that are still needed, and returns the highest number.
     func pressure(of node: Int, in state: WaveSearchState) -> Double {
         state.limitUsage[node].reduce(0) { max($0, pressure[$1.limit]) }
     }

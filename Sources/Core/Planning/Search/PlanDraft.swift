@@ -1,4 +1,4 @@
-/// A wave during the search, with indices instead of names.
+/// A wave of a candidate plan during the search. Nodes and pods are array indices instead of names.
 struct DraftWave {
     struct Move {
         var pod: Int
@@ -22,15 +22,15 @@ struct DraftWave {
     var extraRounds = 0
 }
 
-/// The result of one search.
+/// A candidate plan: the waves that one search has found.
 struct PlanDraft {
     var waves: [DraftWave] = []
-    /// The nodes whose pods could not be placed.
+    /// The nodes that are in no wave, because their pods could not be placed on other nodes.
     var unplanned: [Int] = []
     /// True if the workers are not planned, because the control-plane nodes must go first and some of those could not
     /// be planned.
     var workersWait = false
-    /// The search strategy that produced this draft.
+    /// The search strategy that produced this candidate plan.
     var strategy: SearchStrategy?
 
     var rounds: Int { waves.reduce(0) { $0 + $1.rounds } }
@@ -40,7 +40,8 @@ struct PlanDraft {
 
     var extraRounds: Int { waves.reduce(0) { $0 + $1.extraRounds } }
 
-    /// How many nodes with a database primary are drained too early: in a wave before some worker without a primary.
+    /// How many nodes with a database primary are drained too early. Such nodes should go last. A node is too early if
+    /// a later wave still drains a worker without a primary.
     var earlyPrimaries: Int { waves.earlyPrimaries }
 
     /// The number of canary waves (small first waves) beyond the first one. Each adds the full observation time to the
@@ -48,8 +49,10 @@ struct PlanDraft {
     private var extraCanaries: Int { max(0, waves.count(where: \.isCanary) - 1) }
 
     /// The cost of the candidate plan; lower is better. The values are compared in this order: unplanned nodes, pods
-    /// that stay Pending, waves, database primaries drained too early, eviction rounds, evictions. In the value for
-    /// waves, each avoidable eviction round counts as two waves.
+    /// that stay Pending, waves, database primaries drained too early, rounds of evictions, evictions.
+    ///
+    /// The value for waves includes a penalty of two for each round of evictions that is needed only because pods move
+    /// twice.
     var cost: (Int, Int, Int, Int, Int, Int) {
         (
             unplanned.count, waitingPodCount, waves.count + 2 * extraRounds + extraCanaries, earlyPrimaries, rounds,
@@ -59,7 +62,8 @@ struct PlanDraft {
 }
 
 extension [DraftWave] {
-    /// How many nodes with a database primary are drained too early: in a wave before some worker without a primary.
+    /// How many nodes with a database primary are drained too early. Such nodes should go last. A node is too early if
+    /// a later wave still drains a worker without a primary.
     var earlyPrimaries: Int {
         let last = lastIndex { !$0.isControlPlane && $0.primaryNodes < $0.nodes.count } ?? 0
         return prefix(last).reduce(0) { $0 + $1.primaryNodes }

@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Finds the unfinished pods that match a selector, using an index on one label of each selector.
+/// Finds the unfinished pods that match a label selector. For speed, the pods are indexed by one label of each
+/// selector, and only pods with that label are tested.
 struct PodSelectorIndex {
     private struct Label: Hashable {
         var key: String
@@ -8,14 +9,16 @@ struct PodSelectorIndex {
     }
 
     private let pods: [Pod]
-    /// The template number of each pod. Pods of one template have the same labels.
+    /// For each pod: a number that identifies its pod template. Pods with the same template have the same labels.
     private let templateNumbers: [Int32]
     private let live: [Int]
     private var numbers: [Label: Int] = [:]
-    /// The pods that have each label, indexed by label number.
+    /// For each label in the index: the pods that have this label. Labels are identified by number.
     private var labelled: [[Int]] = []
 
-    /// - Parameter selectors: All selectors that will be queried.
+    /// Builds an index of the pods by label.
+    ///
+    /// - Parameter selectors: All label selectors that will be queried later.
     init(_ pods: [Pod], templateNumbers: [Int32], for selectors: [LabelSelector]) {
         self.pods = pods
         self.templateNumbers = templateNumbers

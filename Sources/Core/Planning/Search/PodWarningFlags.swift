@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Rare properties of a pod that a plan reports. Loops over all pods can skip pods without flags.
+/// Flags for uncommon properties of a pod that a plan warns about, such as a missing controller. Most pods have no
+/// flags, so the checks can skip them quickly.
 struct PodWarningFlags: OptionSet, Sendable {
     let rawValue: UInt8
     static let bare = PodWarningFlags(rawValue: 1)

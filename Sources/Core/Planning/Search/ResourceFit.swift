@@ -5,16 +5,18 @@ import ClusterModel
 /// If several pods use one volume and must run on the same node, the volume takes one attach slot. Otherwise it takes
 /// one slot for each pod.
 struct ResourceFit {
-    /// Indexed by node.
+    /// The allocatable resources of each node, including its volume attach limits. Indexed by node.
     let allocatable: [ResourceAmounts]
     /// The requests of each replacement pod. Indexed by pod.
     let requests: [ResourceAmounts]
     /// The requests of each existing pod on its current node. Nil if they equal `requests`.
     let currentRequests: [ResourceAmounts]?
 
+    /// Computes the allocatable resources of all nodes and the requests of all pods.
+    ///
     /// - Parameters:
     ///   - cluster: The cluster with its current pods.
-    ///   - renewed: The cluster with their replacement pods.
+    ///   - renewed: The same cluster, with each pod changed to the replacement that its controller would create.
     init(_ cluster: Cluster, renewed: Cluster) {
         let limited = cluster.limitedDrivers
         allocatable = cluster.nodes.map { node in
@@ -37,10 +39,11 @@ struct ResourceFit {
         }
     }
 
-    /// The resource name for a driver's volume attach slots.
+    /// The name of the extra resource that represents how many volumes of this CSI driver a node can attach.
     static func resource(of driver: String) -> String { prefix + driver }
 
-    /// The CSI driver whose volume attach slots this resource name stands for. Nil for other resources.
+    /// The name of the CSI driver, if the resource `name` represents that driver's volume attach limit. Nil for other
+    /// resources.
     static func driver(ofResource name: String) -> Substring? {
         name.hasPrefix(prefix) ? name.dropFirst(prefix.count) : nil
     }
@@ -50,7 +53,11 @@ struct ResourceFit {
     /// A value that means "no limit", but is small enough to be summed without overflow.
     private static let unlimited: Int64 = 1 << 40
 
-    /// - Parameter isOnce: whether a volume takes only one attach slot, even if several pods on the node use it.
+    /// Adds each pod's volumes to its requests. Each volume of one of these CSI drivers requests one unit of the node's
+    /// attach limit.
+    ///
+    /// - Parameter isOnce: Returns true for a volume that is counted only once, even if several pods on the node use
+    ///   it.
     private static func adding(
         _ drivers: Set<String>,
         of cluster: Cluster,
@@ -73,7 +80,8 @@ struct ResourceFit {
 }
 
 extension Cluster {
-    /// The drivers that some node lacks, or that have an attach limit.
+    /// The CSI drivers that restrict where pods can run: drivers that are missing on some node, or that have a volume
+    /// attach limit.
     fileprivate var limitedDrivers: Set<String> {
         var registered: [String: Int] = [:]
         for limits in volumeLimits.values {

@@ -3,20 +3,21 @@ struct SearchStrategy {
     enum FirstWaveChoice {
         /// The first wave is built like any other.
         case asOrdered
-        /// The first wave takes the emptiest nodes. Its pods can only move to nodes that are drained later, so they
-        /// move twice.
+        /// The first wave takes the nodes with the fewest pods. Pods of the first wave can only move to nodes that are
+        /// drained later, so they must move twice.
         case emptiest
-        /// All empty nodes go first, so that later pods can move to them.
+        /// All empty nodes are maintained first. Pods from later waves can then move to those nodes and stay there.
         case allEmpty
     }
 
     var firstWave: FirstWaveChoice
     /// If true, waves are filled first with nodes whose pods need to move only once.
     var prefersSingleMoves: Bool
-    /// If true, nodes whose pods would move twice are added only if the remaining waves could not take them.
+    /// If true, a node whose pods would have to move twice is postponed to a later wave. The node joins the current
+    /// wave only if the remaining waves would be too few for all nodes.
     var defersDoubleMoves: Bool
-    /// If true, a wave may also take a node whose pods cause an extra round of evictions in a later wave. If that round
-    /// cannot be avoided anyway, this can save a wave.
+    /// If true, a wave may move pods to a node whose later drain then needs an extra round of evictions. This can save
+    /// a wave if the extra round is unavoidable anyway.
     var allowsExtraRounds = false
     /// The amount of randomness in the order of nodes.
     var noise: Double

@@ -1,4 +1,5 @@
-/// A random number generator (SplitMix64) that gives the same numbers for a seed on every machine and in every release.
+/// A random number generator (SplitMix64). The same seed gives the same numbers on every computer and in every Evenkeel
+/// release.
 struct SeededRandomGenerator {
     private var state: UInt64
 

@@ -6,7 +6,7 @@ struct TopologyDomains: Sendable {
     let ofNode: [Int32]
     let count: Int
 
-    /// Every node is a domain of its own.
+    /// Creates a topology in which every node is a domain of its own.
     init(nodes: Int) {
         ofNode = (0..<nodes).map(Int32.init)
         count = nodes

@@ -4,10 +4,11 @@ import ClusterModel
 struct UnavailableNodeLimits: Sendable {
     var maxOut: Int
     var oneZoneAtATime: Bool
-    /// The node groups that have their own limit on nodes out of service. Zones come first, then pools. Last come the
-    /// nodes of each service that a drain does not evict, such as a DaemonSet.
+    /// The groups of nodes that each have a limit on how many nodes may be out of service at once. Zones come first,
+    /// then node pools. The last groups are for services that a drain does not evict, such as a DaemonSet: each has the
+    /// nodes that run one service.
     private(set) var groups: [(nodes: [Int], limit: Int)] = []
-    /// The groups of each node. Indexed by node.
+    /// For each node: the indices of the entries in `groups` (such as a zone or a pool) that contain the node.
     private(set) var groupsOf: [[Int]]
 
     init(_ policy: MaintenancePolicy, _ cluster: Cluster) {
@@ -35,7 +36,7 @@ struct UnavailableNodeLimits: Sendable {
     }
 }
 
-/// The nodes to drain in one pass, with their order and limits.
+/// The input of the search for waves: the nodes to drain, their order, and how many may be out of service at once.
 struct NodesToDrain: Sendable {
     /// The nodes with an API server, in drain order.
     var servers: [Int]
@@ -51,9 +52,10 @@ struct NodesToDrain: Sendable {
     /// The workers that run a database primary. They are drained last, if that needs no extra wave. The primary then
     /// fails over to a pod that has already moved.
     var primaryNodes: Set<Int> = []
-    /// How many workers are maintained and then observed before a larger wave begins.
+    /// The number of canary nodes: workers that are maintained first, and are then observed before a larger wave
+    /// begins. Nil if the policy asks for none.
     var canary: Int?
-    /// True if the nodes return to service.
+    /// True if the drained nodes return to service after their maintenance. False if they are removed.
     var returnsNodes = true
 
     /// The control-plane nodes. Each gets its own wave.

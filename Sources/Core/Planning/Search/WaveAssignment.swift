@@ -11,9 +11,10 @@ struct WaveAssignment {
         seeds = Array(repeating: 0, count: waves.count)
     }
 
-    /// Makes a small random change. Returns the first affected wave, or nil if the chosen change is not possible.
+    /// Makes a small random change to the assignment of nodes to waves. Returns the index of the first affected wave,
+    /// or nil if the chosen change is not possible.
     mutating func mutate(_ generator: inout SeededRandomGenerator) -> Int? {
-        // A cluster may have no workers at all.
+        // There are no waves to change if the cluster has no workers.
         if waves.isEmpty { return nil }
         let count = waves.count
         let first = generator.randomIndex(count)
@@ -59,16 +60,17 @@ extension SeededRandomGenerator {
     mutating func randomIndex(_ bound: Int) -> Int { Int(next() % UInt64(bound)) }
 }
 
-/// The result of simulating a wave assignment.
+/// The result of simulating the drains for one assignment of workers to waves.
 struct WaveAssignmentResult {
-    /// The state at the start of each wave.
+    /// The simulated cluster at the start of each wave.
     var starts: [WaveSearchState]
     var waves: [DraftWave]
     var end: WaveSearchState
     /// The nodes that fit into none of the waves.
     var unplanned: [Int]
 
-    /// The cost to minimize. Unplanned nodes have a high weight.
+    /// The cost of this result, which the optimizer tries to minimize. Each node that fits into no wave adds a high
+    /// penalty.
     var cost: Double {
         var cost = 12 * Double(unplanned.count) + 6 * Double(waves.earlyPrimaries)
         for wave in waves {

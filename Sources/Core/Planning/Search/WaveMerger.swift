@@ -1,12 +1,14 @@
 /// Merges waves that are separate only because of a PDB. In a merged wave, the pods are still evicted one after
 /// another, but the nodes are maintained at the same time.
 ///
-/// The merged wave needs the eviction rounds of all original waves. Each merge saves the time of one node maintenance.
+/// The evictions of a merged wave take as long as those of the original waves together. But each merge saves the time
+/// of one node maintenance.
 struct WaveMerger {
     let draft: PlanDraft
-    /// The state after the control-plane waves.
+    /// The simulated cluster after the control-plane waves, and before the first worker wave.
     let start: WaveSearchState
-    /// The number of eviction rounds that fit into the drain timeout.
+    /// The maximum number of rounds of evictions that fit into the drain timeout. In one round, as many pods are
+    /// evicted as the PDBs allow, and their replacements become Ready.
     let maxRounds: Int
 
     /// True if the two smallest worker waves are small enough to be merged.
@@ -29,6 +31,9 @@ struct WaveMerger {
         return found.min { $0.draft.cost < $1.draft.cost }
     }
 
+    /// Merges worker waves where possible, and returns the shorter candidate plan. Nil if merging saves no wave or
+    /// costs too much.
+    ///
     /// - Parameter asDrafted: If true, the waves before the first merge keep their original pod moves. Later waves then
     ///   start from the pod placement for which they were planned.
     private func merged(asDrafted: Bool) -> (draft: PlanDraft, end: WaveSearchState)? {
@@ -53,11 +58,11 @@ struct WaveMerger {
         return (result, state)
     }
 
-    /// Builds the next merged wave. It takes the first wave of `parts` whose pods fit, and adds all later waves that
-    /// can join it. Nil if no wave of `parts` fits.
+    /// Builds the next merged wave from `parts`, the original waves that are left. Takes the first wave whose pods fit,
+    /// and adds all later waves that can join it. Nil if the pods of no wave fit.
     ///
-    /// - Parameter isAsDrafted: True if all pods are where the first wave of `parts` expects them. Its original moves
-    ///   can then be reused.
+    /// - Parameter isAsDrafted: True if all pods are still where the original plan has them before the first wave of
+    ///   `parts`. That wave's pod moves can then be reused.
     private func nextWave(
         _ parts: inout [DraftWave],
         _ state: inout WaveSearchState,
@@ -86,8 +91,8 @@ struct WaveMerger {
         return best.wave
     }
 
-    /// Whether merging the wave `part` into the `others` makes more pods move twice. The comparison is with draining
-    /// `part` as a separate wave afterwards.
+    /// Whether more pods must move twice if the wave `part` is merged into the wave `others`. The alternative is to
+    /// drain `part` separately, after `others`.
     private func costsMoves(
         _ wave: DraftWave,
         _ end: WaveSearchState,
@@ -102,7 +107,7 @@ struct WaveMerger {
 }
 
 extension WaveSearchState {
-    /// The number of the wave's pods that move to nodes that are drained later.
+    /// The number of the wave's pods that must move twice, because their target node is drained in a later wave.
     fileprivate func doubleMoves(_ wave: DraftWave) -> Int { wave.moves.count { phase[$0.to] == .pending } }
 
     /// Simulates one wave that has the nodes of all waves in `parts`. Nil if their pods do not fit together.

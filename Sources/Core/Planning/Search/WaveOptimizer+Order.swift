@@ -1,9 +1,10 @@
-/// Drains full nodes earlier, if that makes the plan no worse.
+/// Moves heavily loaded nodes to earlier waves, if that makes the plan no worse.
 ///
-/// The real scheduler places pods differently from the plan, so free capacity becomes fragmented. In a full cluster,
-/// the pods of a full node may not fit any more at the end.
+/// The real scheduler places pods differently from the plan, so the free capacity becomes more fragmented with each
+/// wave. In a nearly full cluster, the pods of a heavily loaded node may then fit nowhere in a late wave.
 extension WaveOptimizer {
-    /// A wave that needs less than this share of the total free capacity is assumed to fit at any time.
+    /// A wave is heavily loaded if its pods request at least this fraction of the cluster's free capacity. The pods of
+    /// a smaller wave are assumed to fit at any point in the run.
     private static let significantLoad = 0.25
 
     mutating func bringForwardFullNodes() {
@@ -30,7 +31,7 @@ extension WaveOptimizer {
 
     private static let maxIdleSteps = 200
 
-    /// The total free amount of each resource on the nodes that are schedulable at the end.
+    /// The total free amount of each resource after the last wave, on all schedulable nodes together.
     private var totalFreeCapacity: [Double] {
         let end = best.end
         let nodes = end.phase.indices.filter { end.phase[$0] != .gone && start.indexed.isSchedulable[$0] }
@@ -45,7 +46,8 @@ extension WaveOptimizer {
         outcome.waves.enumerated().reduce(0) { $0 + Double($1.offset) * load(of: $1.element, free) }
     }
 
-    /// The wave's requests divided by the free capacity, for the scarcest resource.
+    /// How heavily loaded the wave is: the requests of its evicted pods, divided by the cluster's free capacity.
+    /// Returns the highest value among all resources.
     private func load(of wave: DraftWave, _ free: [Double]) -> Double {
         free.indices.reduce(0) { highest, column in
             let wanted = wave.moves.reduce(0) { $0 + Double(max(0, start.indexed.requests[$1.pod, column])) }

@@ -1,19 +1,19 @@
-/// Improves a draft by moving workers between waves (simulated annealing). Aims first for fewer waves, then for fewer
-/// evictions.
+/// Improves a candidate plan by moving workers between waves (simulated annealing). Aims first for fewer waves, then
+/// for fewer evictions.
 struct WaveOptimizer {
     let start: WaveSearchState
     private let controlPlane: [DraftWave]
     private let unplannedControlPlane: [Int]
     private let bounds: MinimumCostCalculator
     var generator = SeededRandomGenerator(seed: 42)
-    /// The number of assignments that may still be simulated.
+    /// How many more assignments of workers to waves the optimizer may simulate before it stops.
     var remainingSteps: Int
     var best: (draft: PlanDraft, end: WaveSearchState)
-    /// A better draft is kept only if it passes this check.
+    /// Verifies a candidate plan. The optimizer keeps a better candidate only if it passes this check.
     var isValid: (PlanDraft) -> Bool = { _ in true }
 
-    /// Creates an optimizer. `start` is the state after the control-plane waves, and the step count limits the
-    /// simulations.
+    /// Creates an optimizer for the candidate plan `draft`. `start` is the simulated cluster after the control-plane
+    /// waves. `remainingSteps` limits how many variants of the plan are simulated.
     init(
         _ draft: PlanDraft,
         end: WaveSearchState,
@@ -43,7 +43,8 @@ struct WaveOptimizer {
         for _ in 0..<5 where remainingSteps > 0 && !bounds.areMet(by: best.draft) { tryFewerEvictions(maxIdle) }
     }
 
-    /// Adds one wave, and tries to use it for nodes that are not yet planned and to avoid extra eviction rounds.
+    /// Tries to improve the plan with one more wave. The extra wave may make room for nodes that are not yet planned,
+    /// or avoid extra rounds of evictions.
     private mutating func tryExtraWave(_ limit: Int) {
         var assignment = currentAssignment
         if best.draft.unplanned.isEmpty { assignment.appendWave() }
@@ -75,7 +76,7 @@ struct WaveOptimizer {
         anneal(&assignment, &current, limit: maxIdle) { _ in false }
     }
 
-    /// Runs simulated annealing on the assignment, and keeps the best result.
+    /// Improves the assignment of workers to waves by random changes (simulated annealing), and keeps the best result.
     private mutating func anneal(
         _ assignment: inout WaveAssignment,
         _ current: inout WaveAssignmentResult,
@@ -109,14 +110,16 @@ struct WaveOptimizer {
         }
     }
 
-    /// An approximation of e to the power of -x.
+    /// The probability with which simulated annealing accepts a worse result. The value approximates e to the power of
+    /// -x.
     private static func acceptanceProbability(of x: Double) -> Double {
         let half = 1 + x / 16
         let square = half * half * half * half
         return 1 / (square * square * square * square)
     }
 
-    /// The nodes of each wave as simulated. Unplanned nodes are added to the last wave.
+    /// The nodes that each wave really drained in the simulation. Nodes that fit into no wave are added to the last
+    /// wave.
     private static func assigned(_ outcome: WaveAssignmentResult, _ trial: WaveAssignment) -> [[Int]] {
         var waves = outcome.waves.map(\.nodes)
         while waves.count < trial.waves.count { waves.append([]) }
@@ -129,7 +132,8 @@ struct WaveOptimizer {
         if draft.cost < best.draft.cost, isValid(draft) { best = (draft, outcome.end) }
     }
 
-    /// The draft for a result, including the control-plane waves.
+    /// Builds a complete candidate plan from the simulated worker waves in `outcome`, by adding the control-plane
+    /// waves.
     func draft(of outcome: WaveAssignmentResult) -> PlanDraft {
         var draft = best.draft
         draft.waves = controlPlane + outcome.waves.filter { !$0.nodes.isEmpty }
@@ -163,8 +167,8 @@ struct WaveOptimizer {
         for wave in first..<assignment.waves.count {
             outcome.starts.append(state)
             let nodes = order(carried + assignment.waves[wave], in: state)
-            // Decide from the waves simulated so far whether this is the canary (the small first wave). The index
-            // cannot show that, because a random change may have left an earlier wave empty.
+            // Use the waves simulated so far to decide whether this wave is the canary (the small first wave). The
+            // wave's index is not enough, because a random change may have left an earlier wave empty.
             let (maxNodes, isCanary) = start.task.nextWave(after: outcome.waves)
             carried = build(nodes, upTo: maxNodes, assignment.seeds[wave], &state)
             outcome.waves.append(state.finish(isControlPlane: false, isCanary: isCanary))
@@ -174,14 +178,16 @@ struct WaveOptimizer {
         return outcome
     }
 
-    /// Sorts the nodes so that those with the most eviction rounds come first. The slowest node decides how many rounds
-    /// the wave has.
+    /// Sorts the nodes so that those that need the most rounds of evictions come first. A wave has as many rounds as
+    /// its slowest node, so that node should join the wave first.
     private func order(_ nodes: [Int], in state: WaveSearchState) -> [Int] {
         if nodes.count < 2 { return nodes }
         let keyed = nodes.enumerated().map { (rounds: state.rounds(of: $1), place: $0, node: $1) }
         return keyed.sorted { ($1.rounds, $0.place) < ($0.rounds, $1.place) }.map(\.node)
     }
 
+    /// Adds as many of the `nodes` as possible to the current wave, up to `maxNodes`.
+    ///
     /// - Returns: The nodes that could not be added.
     private func build(_ nodes: [Int], upTo maxNodes: Int, _ seed: UInt64, _ state: inout WaveSearchState) -> [Int] {
         let options = WaveSearchState.PlacementOptions(noise: seed == 0 ? 0 : 0.5, seed: seed)

@@ -23,7 +23,10 @@ struct WaveSearch {
         ranking = NodeRanking(start, style: strategy)
     }
 
-    /// - Returns: The draft and the final state. Nil if the draft needs more than `maxWaves`.
+    /// Plans all waves: first the control-plane nodes, then the workers.
+    ///
+    /// - Returns: The candidate plan, and the simulated cluster after its last wave. Nil if the plan needs more than
+    ///   `maxWaves` waves.
     mutating func run() -> (PlanDraft, WaveSearchState)? {
         rank()
         planControlPlane()
@@ -50,12 +53,13 @@ struct WaveSearch {
         return (draft, state)
     }
 
-    /// The number of attempts to add a node to a wave.
+    /// How often this search has tried to add a node to a wave.
     var tries: Int { state.tries }
 
     private var hasUnplannedServer: Bool { draft.unplanned.contains { task.servers.contains($0) } }
 
-    /// Plans the API server nodes, then the etcd-only nodes. In an upgrade, etcd-only nodes wait for all API servers.
+    /// Plans the waves for the API server nodes, and then for the nodes that run only etcd. In an upgrade, the etcd
+    /// nodes are planned only if all API server nodes could be planned.
     private mutating func planControlPlane() {
         planOneByOne(task.servers.filter { !task.leaders.contains($0) })
         planOneByOne(task.servers.filter { task.leaders.contains($0) })
@@ -149,7 +153,8 @@ struct WaveSearch {
         }
     }
 
-    /// How many nodes this wave must take, so that the rest fits into the remaining waves.
+    /// The minimum number of nodes that the current wave must take, so that the remaining nodes fit into the remaining
+    /// waves.
     private var nodesNeeded: Int {
         guard let first = state.wave.nodes.first else { return 1 }
         func waves(_ count: Int) -> Int { (count + task.limits.maxOut - 1) / task.limits.maxOut }
@@ -164,7 +169,8 @@ struct WaveSearch {
         return min(task.limits.maxOut, max(1, here - max(0, later) * task.limits.maxOut))
     }
 
-    /// The nodes to prefer according to the strategy's `firstWave`. Nil if there is no preference.
+    /// The nodes to try first when a wave is built, such as the emptiest nodes. The strategy's `firstWave` setting
+    /// decides which. Nil if the strategy has no preference.
     private func preferredNodes(of candidates: [Int]) -> [Int]? {
         switch strategy.firstWave {
         case .asOrdered: return nil
@@ -180,8 +186,10 @@ struct WaveSearch {
         }
     }
 
-    /// Adds nodes to the wave whose pods can move to nodes that need no further drain. Also adds urgent nodes, whose
-    /// PDBs need at least as many eviction rounds as there are waves left.
+    /// Fills the wave with nodes whose pods must move only once, because their target nodes need no further drain.
+    ///
+    /// Also adds urgent nodes, even if their pods must move twice. A node is urgent if one of its PDBs still needs at
+    /// least one round of evictions in every remaining wave.
     private mutating func fillWithSingleMoves(from candidates: [Int], upTo maxNodes: Int) {
         let wavesLeft = (pending.count + task.limits.maxOut - 1) / task.limits.maxOut
         var failures = 0

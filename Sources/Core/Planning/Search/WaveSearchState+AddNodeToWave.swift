@@ -18,7 +18,8 @@ extension WaveSearchState {
     /// Adds `node` to the wave if all its pods can be placed.
     mutating func join(_ node: Int, _ options: PlacementOptions) -> Bool { !isStuck(node) && join([node], options) }
 
-    /// Adds nodes that can only be drained together.
+    /// Adds several nodes to the current wave at once, if all their pods can be placed. Some nodes can only be drained
+    /// together, for example because of pod affinity.
     mutating func join(_ nodes: [Int], _ options: PlacementOptions) -> Bool {
         tries += 1
         let before = wave
@@ -51,7 +52,7 @@ extension WaveSearchState {
         return false
     }
 
-    /// Whether the policy and the disruption limits allow these nodes to be the first nodes of one wave.
+    /// Whether the policy and the disruption limits, such as PDBs, allow a new wave to start with all of these nodes.
     func mayJoin(together nodes: [Int]) -> Bool {
         guard wave.nodes.isEmpty, nodes.count <= task.limits.maxOut else { return false }
         if task.limits.oneZoneAtATime, Set(nodes.map { indexed.zone[$0] }).count > 1 { return false }
@@ -84,8 +85,9 @@ extension WaveSearchState {
         return repack(with: joining, options, &log)
     }
 
-    /// Discards the targets of all pods in the wave, and places the pods again so that the `joining` pods fit too. Done
-    /// only for small waves, and only a limited number of times.
+    /// Discards the target nodes of all pods in the wave, and places the pods again together with the `joining` pods.
+    /// The `joining` pods are those of a node that is being added to the wave. This is tried only for small waves, and
+    /// only a limited number of times.
     private mutating func repack(with joining: [Int], _ options: PlacementOptions, _ log: inout [UndoEntry]) -> Bool {
         if wave.pods.isEmpty || wave.pods.count > 200 || wave.repacks >= 24 { return false }
         wave.repacks += 1
@@ -110,8 +112,8 @@ extension WaveSearchState {
         wave.needsWholeWaveCheck = true
     }
 
-    /// Marks the node as out of service, and removes its pods from the counters for inter-pod rules. The targets of
-    /// other pods stay unchanged.
+    /// Marks the node as out of service, and removes its pods from the counts for inter-pod rules, such as affinity.
+    /// Does not change the target nodes that are already chosen for other pods.
     mutating func takeOut(_ node: Int) {
         phase[node] = .out
         updateCapacityIndex(node)

@@ -1,5 +1,6 @@
 extension WaveSearchState {
-    /// Completes the current wave: the pods move to their targets, and the nodes return empty.
+    /// Completes the current wave in the simulation: the evicted pods move to their target nodes, and the drained nodes
+    /// come back empty.
     mutating func finish(isControlPlane: Bool, isCanary: Bool = false) -> DraftWave {
         placeWaitingPods()
         var moves = wave.notRecreated.map { DraftWave.Move(pod: $0, from: nodeOfPod[$0], to: nodeOfPod[$0]) }
@@ -36,10 +37,10 @@ extension WaveSearchState {
         return makeDraftWave(moves, isControlPlane: isControlPlane, isCanary: isCanary)
     }
 
-    /// Applies a wave of a candidate plan again, with exactly the same pod moves.
+    /// Applies a wave of a candidate plan to the simulated cluster again, with exactly the same pod moves.
     ///
-    /// The moves are not searched again, because a new search could choose other targets. The later waves were tested
-    /// only with the original targets.
+    /// A new search for the moves could choose other target nodes. That could break the later waves, which were tested
+    /// only with the original target nodes.
     ///
     /// - Parameter inspect: Called while the wave's nodes are out of service.
     mutating func replay(_ draft: DraftWave, _ inspect: (inout WaveSearchState) -> Void = { _ in }) {
@@ -83,7 +84,7 @@ extension WaveSearchState {
         return draft
     }
 
-    /// Cancels the current wave, and puts every pod back.
+    /// Cancels the wave that is being built, and puts every evicted pod back on its node in the simulation.
     mutating func cancelWave() {
         for pod in wave.pods { unassign(pod) }
         for node in wave.nodes { putBack(node) }

@@ -10,7 +10,8 @@ extension WaveSearchState {
         var countIndex: Int
     }
 
-    /// The topology domains in which at least one of these pods runs at every moment of the wave.
+    /// The topology domains, such as zones, that keep at least one running pod of `pods` at every moment of the wave.
+    /// The pod affinity of the moving pods stays satisfied in these domains.
     func keptDomains(by pods: [Int]) -> [(tally: Int, place: Int)] {
         if relaxed.contains(.rounds) { return [] }
         var relays: [TopologyDomainKey: Int] = [:]
@@ -29,8 +30,8 @@ extension WaveSearchState {
         return kept.keys.map { ($0.counter, $0.countIndex) }
     }
 
-    /// Whether the pod can be evicted while pods that satisfy its affinity still run on its node. That happens if their
-    /// disruption limit, such as a PDB, does not allow evicting all of them at once.
+    /// Whether the pod can be evicted before the pods on its node that satisfy its affinity. That is possible if a
+    /// disruption limit, such as a PDB, does not allow evicting all of those pods at once.
     func leavesBeforeMatchingPods(_ pod: Int) -> Bool {
         if relaxed.contains(.rounds) || !relations.ruleSet(of: pod).matchesOwnAffinity { return false }
         let kinds = indexed.relations.ruleSetOfPod

@@ -1,16 +1,19 @@
 extension WaveSearchState {
     /// Options for choosing a pod's target node.
     struct PlacementOptions {
-        /// If true, only nodes from which the pod need not move again are used.
+        /// If true, a pod may move only to nodes that the plan does not drain later. The pod then does not have to move
+        /// again.
         var settledOnly = false
-        /// If true, a pod may move to a node even if that node's later drain then needs an extra round of evictions.
+        /// If true, a pod may move to a node that is drained later, even if that later drain becomes slower. The drain
+        /// becomes slower if the pod's PDB then needs an extra round of evictions.
         var allowsExtraRounds = false
         /// The amount of randomness in the order of pods and the choice of nodes. 0 means none.
         var noise = 0.0
         var seed: UInt64 = 0
     }
 
-    /// An entry of the undo log: a pod and its previous target, or -1.
+    /// An entry of the undo log for pod placements. `before` is the pod's previous target node, or -1 if the pod had
+    /// none.
     struct UndoEntry {
         var pod: Int
         var before: Int
@@ -19,16 +22,18 @@ extension WaveSearchState {
     /// The number of candidate nodes that are compared for each pod.
     private static let maxCandidates = 16
 
-    /// Places all `pods`, largest first. Moves other pods of the wave if that helps.
+    /// Finds a target node for each of the `pods`, largest pod first. May give other pods of the wave new target nodes
+    /// to make room.
     ///
-    /// - Returns: A pod that could not be placed, or nil. If there is one, the caller must roll back.
+    /// - Returns: A pod that could not be placed, or nil on success. After a failure, the caller must undo the
+    ///   placements in `log`.
     mutating func place(_ pods: [Int], _ options: PlacementOptions, log: inout [UndoEntry]) -> Int? {
         var remaining = sortedBySize(pods, options)
         while true {
             var deferred: [Int] = []
             for pod in remaining where !placePod(pod, options, &log) {
-                // Fail now, unless the pod has pod affinity or may stay Pending until its own node is back. Such a pod
-                // is tried again after the other pods are placed.
+                // The pod could not be placed. If it has pod affinity, or may stay Pending until its own node is back,
+                // try it again after the other pods. For any other pod, fail now.
                 if relations.ruleSet(of: pod).needs.isEmpty, !mayWaitForNode(pod) { return pod }
                 deferred.append(pod)
             }
@@ -50,8 +55,8 @@ extension WaveSearchState {
         }
     }
 
-    /// Finds a target for one pod. Staying Pending until its own node is back is the last choice. Any other node is
-    /// preferred, even if that causes an extra round of evictions.
+    /// Finds a target node for one pod. Leaving the pod Pending until its own node is back is the last choice. Any
+    /// other node is preferred, even if a later drain then needs an extra round of evictions.
     private mutating func placePod(_ pod: Int, _ options: PlacementOptions, _ log: inout [UndoEntry]) -> Bool {
         let options =
             mayWaitForNode(pod)
@@ -67,8 +72,8 @@ extension WaveSearchState {
         return freeCapacity(for: pod, options, log: &log)
     }
 
-    /// Places the pod in the topology domain of its old node. Pods that satisfy its affinity are evicted later, so they
-    /// still run in that domain.
+    /// Places a pod with pod affinity in the topology domain of its old node. The pods that satisfy the affinity are
+    /// evicted later than this pod, so they still run in that domain.
     private mutating func placeNearMatchingPods(
         _ pod: Int,
         _ options: PlacementOptions,
@@ -93,8 +98,10 @@ extension WaveSearchState {
         while log.count > mark, let entry = log.popLast() { undo(entry) }
     }
 
-    /// - Parameter after: Runs after the pods are removed from their new targets, and before their old targets are
-    ///   restored.
+    /// Undoes the pod placements in `log`, so that each pod gets its previous target node again.
+    ///
+    /// - Parameter after: Called after the pods are removed from their new target nodes, and before their previous
+    ///   target nodes are restored.
     mutating func rollBack(_ log: [UndoEntry], after: (inout WaveSearchState) -> Void) {
         for entry in log.reversed() where target[entry.pod] >= 0 { unassign(entry.pod) }
         after(&self)
@@ -106,8 +113,8 @@ extension WaveSearchState {
         if entry.before >= 0 { assign(entry.before, pod: entry.pod) }
     }
 
-    /// The best target node for the pod. Among nodes that need no further drain, this is the one with the least
-    /// capacity left over. If none of those fits, it is the fitting node that is drained last.
+    /// The best target node for the pod. Prefers nodes that need no further drain, and among those the node with the
+    /// least capacity left over. If the pod fits on none of those, chooses the node that is drained last.
     func bestTarget(for pod: Int, _ options: PlacementOptions) -> Int? {
         guard relations.hasNoRules(pod) else { return bestTargetWithRules(for: pod, options) }
         return bestTarget(for: pod, options, nil)
@@ -180,15 +187,17 @@ extension WaveSearchState {
         return found
     }
 
-    /// The candidate nodes when the search ignores a pod's pinning. If the pod's requirements allow only its current
-    /// node, returns all schedulable nodes. Otherwise returns the nodes that the requirements allow.
+    /// The candidate nodes for a pod when the search tests whether the pod's node requirements block a drain. If the
+    /// requirements allow only the pod's current node, they are ignored and all schedulable nodes are returned.
+    /// Otherwise returns the nodes that the requirements allow.
     private func relaxedTargets(for pod: Int) -> [Int] {
         let allowed = indexed.nodeFilters.nodes(for: pod)
         let isPinned = allowed.allSatisfy { $0 == nodeOfPod[pod] }
         return isPinned ? indexed.isSchedulable.indices.filter { indexed.isSchedulable[$0] } : allowed
     }
 
-    /// Written without `&&` and `||` for speed: their autoclosures capture `self`, which may copy the whole state.
+    /// Whether the node has enough free capacity for the pod. For speed, the code avoids `&&` and `||`: their
+    /// autoclosures capture `self`, which may copy the whole search state.
     private func hasCapacity(_ node: Int, for pod: Int) -> Bool {
         if relaxed.contains(.capacity) { return true }
         guard free.covers(indexed.requests, pod, at: node) else { return false }
@@ -282,7 +291,8 @@ extension WaveSearchState {
     }
 
     private func sortedBySize(_ pods: [Int], _ options: PlacementOptions) -> [Int] {
-        // A closure over `self` would copy the whole state for each comparison.
+        // Read the sizes into a local constant. A closure that captures `self` would copy the whole search state for
+        // each comparison.
         let size = indexed.size
         if options.noise == 0 { return pods.sorted { (size[$1], $0) < (size[$0], $1) } }
         let keyed = pods.map { (pod: $0, size: size[$0] * (1 + options.noise * Self.jitter($0, -1, options.seed))) }

@@ -28,7 +28,8 @@ extension WaveSearchState {
     private func hasCapacityToReturn(_ pod: Int) -> Bool {
         let node = nodeOfPod[pod]
         let waiting = podsOnNode[node].filter { target[$0] == node } + [pod]
-        // A waiver accepts the risk that a Pending pod comes first.
+        // Pods that were Pending before the drain may take the room on the node first. Check that only for evicted pods
+        // without a waiver. With a waiver, the user has accepted this risk.
         let unwaived = waiting.filter { indexed.evictionResult[$0] == .moves }
         let pending = Set(unwaived.flatMap { indexed.pendingPods(aheadOf: $0, on: node) })
         return indexed.fitsWhenEmpty(node, waiting + pending)
@@ -36,9 +37,11 @@ extension WaveSearchState {
 
     /// Whether the disruption limits, such as PDBs, allow pods to stay Pending until their own node is back.
     ///
-    /// While such a pod is Pending, the wave must not evict a pod of the same workload or limit from another node. The
-    /// evictions on the pod's own node must stay within the limit. They may exceed it if the Pending pod is evicted
-    /// last, or if the limit tolerates the outage of a whole node.
+    /// While such a pod is Pending, two rules apply. First, the wave must not evict a pod of the same workload or limit
+    /// from another node. Second, the evictions on the pod's own node must stay within the limit.
+    ///
+    /// The second rule has two exceptions: the Pending pod is evicted last, or the limit lets all pods of one node be
+    /// down together.
     func budgetsAllowWaiting(among pods: [Int]) -> Bool {
         let waiting = pods.filter { target[$0] == nodeOfPod[$0] && podsWaitingForNode.contains($0) }
         if waiting.isEmpty { return true }
@@ -84,9 +87,11 @@ extension WaveSearchState {
         }
     }
 
-    /// Whether a pod that stays Pending until its node is back can be treated as the last one evicted. That needs a
-    /// disruption limit that allows one eviction at a time. The other pods under the limit must be interchangeable with
-    /// this pod, and must have other target nodes.
+    /// Whether a pod that stays Pending until its node is back can be treated as the last pod evicted from that node.
+    /// As the last pod, it blocks no other eviction.
+    ///
+    /// The pod's disruption limit, such as a PDB, must allow one eviction at a time. The other pods under the limit
+    /// must be interchangeable with this pod, and must have other target nodes.
     func isLastEviction(_ pod: Int, among pods: [Int]) -> Bool {
         guard let limit = limits(of: pod).first, ledger.allowed[limit] == 1, !ledger.perNodeLimits.contains(limit)
         else {
@@ -99,7 +104,8 @@ extension WaveSearchState {
             }
     }
 
-    /// Whether the two pods are interchangeable. Each may have its own volume, if the same nodes can attach both.
+    /// Whether the two pods can run on the same nodes, so that they could swap their target nodes. The pods may have
+    /// different volumes, if the same nodes can attach both volumes.
     private func areInterchangeable(_ one: Int, _ other: Int) -> Bool {
         let cluster = indexed.cluster
         let (pod, otherPod) = (cluster.pods[one], cluster.pods[other])
@@ -132,7 +138,8 @@ extension WaveSearchState {
         return limits
     }
 
-    /// All other nodes on which the pod fits now, ignoring rules that depend on the whole wave.
+    /// All other nodes on which the pod fits now. Ignores the rules that are checked only after all pods of the wave
+    /// are placed, such as topology spread.
     func feasibleNodes(for pod: Int) -> [Int] {
         let check = InterPodRuleCheck(pod, relations, mayBeFirst: true, loose: true, relaxed: relaxed.union(.affinity))
         return indexed.nodeFilters.nodes(for: pod).filter { node in
@@ -141,8 +148,7 @@ extension WaveSearchState {
         }
     }
 
-    /// Gives a target to pods that were planned to stay Pending until their node is back, if another node now fits
-    /// them.
+    /// Tries again to find another node for each pod that was planned to stay Pending until its own node is back.
     mutating func placeWaitingPods() {
         var isChanged = !podsWaitingForNode.isEmpty
         while isChanged {
@@ -186,7 +192,8 @@ extension WaveSearchState {
 
 extension IndexedCluster {
     /// Whether the pod may stay Pending until its own node is back. The pod must be recreated, and its node must accept
-    /// it after the maintenance. The scheduler must also not be able to put it on a node where it cannot start.
+    /// it after the maintenance. Also false if the scheduler could meanwhile put the pod on a node where it cannot
+    /// start.
     ///
     /// - Parameter isUncordoned: If true, a cordon that another user or tool has set is ignored.
     func mayWaitForNode(_ pod: Int, for node: Int, isUncordoned: Bool = false) -> Bool {
@@ -207,8 +214,8 @@ extension IndexedCluster {
         }
     }
 
-    /// Whether freeing capacity elsewhere could help. False if the pod requests a resource that no other node has, such
-    /// as a GPU.
+    /// Whether the pod could fit on another node if capacity were freed on that node. False if the pod requests a
+    /// resource that no other node has, such as a GPU.
     func mayFindCapacity(_ pod: Int, besides node: Int) -> Bool {
         let others = cluster.nodes.indices.filter { $0 != node }
         return resources.indices.allSatisfy { column in
@@ -216,7 +223,8 @@ extension IndexedCluster {
         }
     }
 
-    /// Whether the node offers the resource at all. Also true for a storage pool with no free space.
+    /// Whether the node offers the resource at all, even if none of it is free. For example, true for a storage pool
+    /// that is full.
     private func has(_ resource: Int, on node: Int) -> Bool {
         capacity[node, resource] > 0 || cluster.storageCapacity[cluster.nodes[node].name]?[resources[resource]] != nil
     }

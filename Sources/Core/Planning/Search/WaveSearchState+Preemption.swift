@@ -6,15 +6,19 @@ extension WaveSearchState {
         var node: Int
         /// The preempted pods, starting with those that the scheduler would most like to keep.
         var victims: [Int]
-        /// The number of victims that a PDB protects. The scheduler still deletes them if it must.
+        /// The number of preempted pods that a PDB protects. The scheduler still deletes such pods if it has no other
+        /// choice.
         var protected: Int
-        /// The highest priority among the victims.
+        /// The highest priority among the preempted pods.
         var highestPriority: Int
     }
 
-    /// The number of candidate nodes that are compared.
+    /// The maximum number of nodes that are compared to find the node on which the scheduler would preempt pods.
     private static let maxPreemptionCandidates = 16
 
+    /// Predicts on which node the scheduler would preempt pods to place `pod`, and which pods. Nil if preemption would
+    /// not help.
+    ///
     /// - Parameter pod: A pod of the current wave that is planned to stay Pending until its own node is back.
     mutating func preemption(for pod: Int) -> Preemption? {
         let waiting = countLimitUsage(wave.pods.filter { target[$0] == nodeOfPod[$0] })
@@ -46,6 +50,8 @@ extension WaveSearchState {
         return Preemption(node: node, victims: victims, protected: protected, highestPriority: rank)
     }
 
+    /// Whether preempting the pod would violate a PDB, because the PDB allows no further disruption.
+    ///
     /// - Parameter away: For each disruption limit, such as a PDB: how many of its pods stay Pending until their own
     ///   node is back.
     private func isProtected(_ pod: Int, _ away: [Int: Int]) -> Bool {
@@ -57,7 +63,7 @@ extension WaveSearchState {
         return isProtected
     }
 
-    /// Whether the pod would fit on the node without the `others`.
+    /// Whether the pod would fit on the node if the pods in `others` were preempted.
     private mutating func fits(_ pod: Int, on node: Int, without others: [Int]) -> Bool {
         for column in 0..<free.width where indexed.requests[pod, column] > 0 {
             let available = others.reduce(free[node, column]) { $0 + indexed.requests[$1, column] }

@@ -6,7 +6,8 @@ extension WaveSearchState {
     /// Whether every pod that stays Pending during the wave finds room in the end, in whichever order the drained nodes
     /// return.
     func keepsCapacityForReturns(of pods: [Int]) -> Bool {
-        // A closure over `self` would copy the whole state for each pod.
+        // Read these values into local constants. A closure that captures `self` would copy the whole search state for
+        // each pod.
         let (indexed, nodeOf, targetOf) = (self.indexed, self.nodeOfPod, self.target)
         let waiting = pods.filter { targetOf[$0] == nodeOf[$0] }
         let homes = Set(waiting.map { nodeOf[$0] })
@@ -27,8 +28,9 @@ extension IndexedCluster {
             && nodes.allSatisfy { self.pods(among: pods, takenBackBy: $0).count == pods.count }
     }
 
-    /// The pods that the node accepts after its maintenance. If the node is schedulable now and has no temporary
-    /// taints, the precomputed filter results are used.
+    /// The pods among `pods` that the node would accept after its maintenance. If the node is schedulable now and has
+    /// no temporary taints, the maintenance changes nothing for scheduling. The precomputed results of the scheduler's
+    /// filters are then reused.
     fileprivate func pods(among pods: [Int], takenBackBy node: Int) -> [Int] {
         let isAsNow = isSchedulable[node] && !cluster.nodes[node].taints.contains(where: \.reflectsNodeState)
         if isAsNow { return pods.filter { nodeFilters.admits($0, on: node) } }

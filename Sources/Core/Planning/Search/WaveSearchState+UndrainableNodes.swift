@@ -2,10 +2,10 @@
 ///
 /// In a full cluster this is true of most nodes, and they would otherwise be retried for each wave.
 struct UndrainableNodeCache {
-    /// The pod that fits nowhere, or -1. Indexed by node.
+    /// For each node: the pod that blocks its drain, because the pod fits on no other node. -1 if no such pod is known.
     fileprivate var pod: [Int]
-    /// For each node: the length of `returned` when the node was last checked. Only later entries of `returned` need a
-    /// new check.
+    /// For each node that cannot be drained: how many nodes had come back from maintenance (`returned.count`) at its
+    /// last check. Only nodes that came back later can have new room for its blocking pod.
     fileprivate var since: [Int]
     /// The nodes that are back from maintenance, in order. They come back empty, so only these nodes can have gained
     /// free capacity.
@@ -18,8 +18,8 @@ struct UndrainableNodeCache {
 }
 
 extension WaveSearchState {
-    /// Whether the node still cannot be drained. True if one of its pods fitted nowhere at the last check, and fits on
-    /// none of the nodes that have returned since.
+    /// Whether the node still cannot be drained. At the last check, one of its pods fitted on no other node. Returns
+    /// true if that pod also fits on none of the nodes that have come back from maintenance since then.
     mutating func isStuck(_ node: Int) -> Bool {
         let pod = stuck.pod[node]
         if pod < 0 || !relaxed.isEmpty || mayWaitForNode(pod) { return false }

@@ -2,7 +2,7 @@ import ClusterModel
 
 /// Simulates the drain of a single node. The state is unchanged afterwards.
 extension WaveSearchState {
-    /// Whether the node could be drained if these rules were ignored.
+    /// Whether the node could be drained if the given scheduling rules, such as anti-affinity, were ignored.
     mutating func canDrain(_ node: Int, ignoring rules: PlacementRules) -> Bool {
         let before = phase[node]
         setPhase(node, to: .pending)
@@ -29,7 +29,8 @@ extension WaveSearchState {
         violatedRules(for: node, ignoring: rules).keys.sorted()
     }
 
-    /// The unschedulable pods of `node`, each with the rules that it violates on its best candidate node.
+    /// The pods of `node` that fit on no other node. Each pod comes with the scheduling rules that it violates on the
+    /// node that comes closest to fitting it.
     mutating func violatedRules(for node: Int, ignoring rules: PlacementRules = []) -> [Int: PlacementRules] {
         let before = (phase: phase[node], podsWaitingForNode: podsWaitingForNode)
         podsWaitingForNode = []
@@ -63,7 +64,8 @@ extension WaveSearchState {
         }
         var broken: [Int: PlacementRules] = [:]
         for pod in left { broken[pod] = fewestViolations(for: pod) }
-        // Check the rules that depend on the whole wave.
+        // Now that the pods are placed, check the rules that depend on all placements together: topology spread and pod
+        // affinity.
         while let odd = pods.first(where: { target[$0] >= 0 && !relaxed.contains(.spread) && !satisfiesSpread($0) }) {
             unassign(odd)
             broken[odd] = .spread
@@ -88,7 +90,8 @@ extension WaveSearchState {
         return broken.min { ($0.count, $0.rank) < ($1.count, $1.rank) } ?? .node
     }
 
-    /// A pod in the domain of `node` that conflicts with `pod`, together with its node.
+    /// Finds a pod that keeps `pod` out of the topology domain of `node`, for example because of anti-affinity. Returns
+    /// that pod and its node. Ignores the pods on the drained node `leaving`.
     func conflictingPod(of pod: Int, near node: Int, leaving: Int) -> (pod: Int, node: Int)? {
         let rules = indexed.relations
         for counter in relations.ruleSet(of: pod).avoids {

@@ -34,8 +34,8 @@ extension WaveSearchState {
         }
     }
 
-    /// The inter-pod rule counters just before the wave's last evictions. At that moment, the pods that are evicted
-    /// last still run on their old nodes.
+    /// The pod counts for inter-pod rules, such as topology spread, just before the wave's last evictions. At that
+    /// moment, the pods that are evicted last still run on their old nodes.
     private func countsBeforeLast(of pods: [Int]) -> InterPodRuleCounts {
         var counts = relations
         if podsWaitingForNode.isEmpty { return counts }
@@ -84,11 +84,11 @@ extension WaveSearchState {
             && (relaxed.contains(.affinity) || !blocksReturn(of: waiting, back))
     }
 
-    /// Whether a Pending pod could start on another node, and so break the affinity of a second Pending pod. For
-    /// example, pod B must return to its own node and needs pod A there. The scheduler places A as soon as any node
-    /// fits, and B can then never start.
+    /// Whether one Pending pod could start on another node, and so break the pod affinity of a second Pending pod. For
+    /// example, pod B must return to its own node, and needs pod A on that node. The scheduler places A on the first
+    /// node that fits, and B can then never start.
     ///
-    /// - Parameter back: The inter-pod rule counters with all Pending pods on their own nodes again.
+    /// - Parameter back: The pod counts for inter-pod rules, with all Pending pods on their own nodes again.
     private func blocksReturn(of waiting: [Int], _ back: InterPodRuleCounts) -> Bool {
         let seeking = waiting.filter { !relations.ruleSet(of: $0).needs.isEmpty }
         if seeking.isEmpty { return false }
@@ -131,8 +131,8 @@ extension InterPodRuleCounts {
         return true
     }
 
-    /// The rules that would keep the pods from starting on their own nodes again, after all of them were down together.
-    /// The counters must already include each pod on its own node.
+    /// The scheduling rules that would keep the pods from starting on their own nodes again, after all of them were
+    /// down together. Before the call, the pod counts must already include each pod on its own node.
     func rulesAgainstReturn(of pods: [(pod: Int, node: Int)]) -> PlacementRules {
         var rules: PlacementRules = []
         if !pods.allSatisfy({ satisfiesSpread($0.pod, on: $0.node) }) { rules.insert(.spread) }
@@ -144,8 +144,8 @@ extension InterPodRuleCounts {
         return rules
     }
 
-    /// Whether the pod satisfies the `maxSkew` of all its topology spread constraints on `node`. The counters must
-    /// already include the pod on that node.
+    /// Whether the pod satisfies the `maxSkew` of all its topology spread constraints on `node`. Before the call, the
+    /// pod counts must already include the pod on that node.
     func satisfiesSpread(_ pod: Int, on node: Int) -> Bool {
         if hasNoRules(pod) { return true }
         for spread in ruleSet(of: pod).spreads {

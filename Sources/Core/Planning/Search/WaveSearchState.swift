@@ -33,8 +33,8 @@ struct WaveSearchState {
     /// For each node that still has to be drained: its evictions under each disruption limit, such as a PDB. Sorted by
     /// the index of the limit.
     var limitUsage: [[DisruptionLimitUsage]]
-    /// For each node that still has to be drained: the eviction rounds that it needed before the search moved any pod
-    /// onto it.
+    /// For each node that still has to be drained: how many rounds of evictions its original pods need. Pods that the
+    /// search moves onto the node are not included.
     private(set) var initialRounds: [Int]
     /// For each node that still has to be drained: its expected position in the drain order. Higher means later.
     var drainPosition: [Int]
@@ -43,13 +43,14 @@ struct WaveSearchState {
     var relations: InterPodRuleCounts
     /// The pods that fit on no other node, and so may stay Pending until their own node is back.
     var podsWaitingForNode: Set<Int> = []
-    /// The rules that are currently ignored, to find out which one blocks a node.
+    /// The scheduling rules, such as anti-affinity, that the search currently ignores. Ignoring a rule shows whether
+    /// that rule is what blocks a drain.
     var relaxed: PlacementRules = []
     var stuck: UndrainableNodeCache
     /// For each class of pods with equal requirements: the node that was last chosen as their target, or -1. Only nodes
     /// that need no further drain are stored.
     var lastTarget: [Int32]
-    /// The number of attempts to add nodes to a wave.
+    /// How often the search has tried to add nodes to a wave. Used to limit the search time.
     var tries = 0
 
     var wave = CurrentWave()
@@ -59,7 +60,8 @@ struct WaveSearchState {
     var incomingPods: [[Int]]
     /// For each disruption limit, such as a PDB: the number of evictions in the current wave.
     var evictionsByLimit: [Int]
-    /// For each node group with its own limit, such as a zone or pool: how many of its nodes are out of service.
+    /// For each group of nodes, such as a zone or pool: how many of its nodes are out of service. The policy limits
+    /// this number.
     var outOfGroup: [Int]
 
     init(indexed: IndexedCluster, ledger: DisruptionLimitTable, task: NodesToDrain) {
@@ -120,7 +122,8 @@ struct WaveSearchState {
         return result
     }
 
-    /// The number of eviction rounds that the node needs if it is drained alone.
+    /// The number of rounds of evictions that the node needs if it is drained alone. In one round, as many pods are
+    /// evicted as the PDBs allow.
     func rounds(of node: Int) -> Int {
         var rounds = 1
         for need in limitUsage[node] {
@@ -181,6 +184,7 @@ struct CurrentWave {
     /// How often the search has discarded all pod targets of this wave and placed the pods again.
     var repacks = 0
     var touchedLimits: Set<Int> = []
-    /// True if some pods have rules that depend on the whole wave.
+    /// True if some pods have rules that can be checked only after all pods of the wave are placed, such as topology
+    /// spread.
     var needsWholeWaveCheck = false
 }

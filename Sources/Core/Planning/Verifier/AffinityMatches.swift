@@ -4,11 +4,11 @@ import ClusterModel
 struct AffinityMatches {
     private let interPodAffinity: InterPodAffinity
     private let affinityTerms: Set<Int>
-    /// The number of matching pods. Indexed by affinity term set (all required terms of one pod), then by term, then by
-    /// topology domain.
+    /// The number of pods that satisfy an affinity term in a topology domain. The first key identifies the set of all
+    /// required affinity terms of a pod. The next index is one term of that set, and the last key is the domain.
     private var matchCounts: [Int: [[Int: Int]]] = [:]
-    /// The affinity term sets (all required terms of one pod) that some pod in the cluster matches. Terminating pods
-    /// are included.
+    /// The indices of the pod affinities that at least one pod in the cluster matches, even a terminating pod. One pod
+    /// affinity is the set of all required affinity terms of a pod.
     private var occupied: Set<Int> = []
 
     init(of arrivals: [(pod: Int, node: Int)], _ interPodAffinity: InterPodAffinity) {
@@ -36,8 +36,11 @@ struct AffinityMatches {
         }
     }
 
-    /// Records a matching pod that is leaving its node. Such a pod does not satisfy the affinity of other pods. But it
-    /// still exists, so it blocks the scheduler's exception for the first pod of a group with affinity to itself.
+    /// Records a pod that matches an affinity, but is leaving its node. Such a pod no longer satisfies the affinity of
+    /// other pods.
+    ///
+    /// It still matters: the scheduler lets a pod with affinity to its own group start alone only if no matching pod
+    /// exists. A leaving pod still exists.
     mutating func addLeaving(_ matchingPod: Int, on node: Int) {
         for number in interPodAffinity.selectingAffinityTerms[matchingPod, default: []].intersection(affinityTerms) {
             let domains = interPodAffinity.affinityTerms[number].domains
@@ -65,7 +68,8 @@ struct AffinityMatches {
         }
     }
 
-    /// Records that a domain always has at least one matching pod.
+    /// Records that a topology domain has at least one pod that satisfies an affinity term, at every moment of the
+    /// wave.
     mutating func keepOne(at termDomain: AffinityTermDomain) {
         matchCounts[termDomain.termSet]?[termDomain.term][termDomain.domain, default: 0] += 1
         occupied.insert(termDomain.termSet)
@@ -87,12 +91,12 @@ struct AffinityMatches {
         }
     }
 
-    /// Picks the next pod to start. Its affinity must be satisfied, or it must be the first pod of a group with
-    /// affinity to itself. The scheduler lets such a first pod start without a match.
+    /// Picks the next pod of `arrivals` to start. The pod's affinity must be satisfied, with one exception. The
+    /// scheduler lets a pod with affinity to its own group start alone, as long as no matching pod exists.
     ///
-    /// Starting one pod can take that exception away from another pod. So pods that harm no other pod in this way are
-    /// picked first. If there are none, the order of `arrivals` decides. The verifier may then reject a wave that would
-    /// work in another order.
+    /// A pod that starts may be such a matching pod, and so prevent another pod from starting alone. Pods that cause no
+    /// such problem are picked first. If there are none, the order of `arrivals` decides. The verifier may then reject
+    /// a wave that would work in another order.
     func next(of arrivals: [(pod: Int, node: Int)], mayBeFirst: Bool) -> Int? {
         if !mayBeFirst || occupied == affinityTerms { return arrivals.firstIndex(where: satisfiesAffinity) }
         let ready = arrivals.indices.filter { satisfiesAffinity(arrivals[$0]) }

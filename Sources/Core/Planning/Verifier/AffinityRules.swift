@@ -2,8 +2,8 @@ import ClusterModel
 
 /// Verifies the rules of the scheduler plugin InterPodAffinity.
 extension PlanVerifier.WaveReplay {
-    /// Checks required anti-affinity in both directions: the pod's own terms, and those of pods in the domain. A node
-    /// without the label is in no domain.
+    /// Checks required pod anti-affinity in both directions. The pod must not select a pod in the node's topology
+    /// domain, and no pod in that domain may select this pod. A node without the topology label is in no domain.
     func antiAffinityViolations(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
         let interPodAffinity = verifier.interPodAffinity
         if interPodAffinity.antiAffinityTerms.isEmpty { return [] }
@@ -100,8 +100,8 @@ extension PlanVerifier.WaveReplay {
 
     /// Counts the pods that satisfy an affinity before any moved pod has started.
     ///
-    /// A pod that is leaving its node satisfies no affinity. But it still exists, so it blocks the scheduler's
-    /// exception for the first pod of a group with affinity to itself.
+    /// A pod that is leaving its node satisfies no affinity, but is still recorded. The scheduler lets a pod with
+    /// affinity to its own group start alone only if no matching pod exists. A leaving pod still exists.
     private func countExisting(_ matchingPods: Set<Int>, in matches: inout AffinityMatches, _ moves: WaveEvictions) {
         let moved = Set(moves.arrivals.map(\.pod)).union(moves.waiting)
         for matchingPod in matchingPods.subtracting(moved) {

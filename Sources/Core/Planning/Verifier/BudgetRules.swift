@@ -1,6 +1,7 @@
 extension PlanVerifier.WaveReplay {
-    /// Checks the wave's number of eviction rounds. In one round, each disruption limit (such as a PDB) allows a fixed
-    /// number of evictions. The rounds must be enough for all evictions under each limit, and for each single node.
+    /// Checks that the plan gives the wave enough rounds of evictions. In one round, each disruption limit (such as a
+    /// PDB) allows a fixed number of evictions. The rounds must be enough for the wave's evictions under each limit,
+    /// and also for the drain of each single node.
     func budgetViolations(_ evicted: [[Int]], wave: Wave) -> [PlanViolation] {
         let perNode = evicted.map(countedEvictions)
         let needed = neededRounds(perNode)
@@ -11,8 +12,8 @@ extension PlanVerifier.WaveReplay {
         let total = Self.sum(perNode)
         for (limit, evictions) in total.sorted(by: { $0.key < $1.key }) {
             let allowance = verifier.disruptionsAllowed.limits[limit]
-            // A PDB that a Kubernetes operator manages may allow one node at a time. More eviction rounds do not let a
-            // wave take a second node.
+            // Some PDBs that a Kubernetes operator manages allow evictions on only one node in each wave. Count a
+            // single round of evictions for such a PDB, because more rounds would not allow a second node.
             let availableRounds = allowance.isPerNode ? 1 : wave.rounds
             if let fewest = minRounds(for: evictions, limit), fewest <= availableRounds { continue }
             violations.append(
@@ -36,8 +37,8 @@ extension PlanVerifier.WaveReplay {
         perNode.reduce(into: [:]) { sum, counts in sum.merge(counts, uniquingKeysWith: +) }
     }
 
-    /// Counts the evictions of one node's pods for each disruption limit, such as a PDB. A limit that allows one whole
-    /// node at a time counts them as one eviction.
+    /// Counts the evictions of one node's pods for each disruption limit, such as a PDB. Some limits allow one whole
+    /// node to be drained at a time. For such a limit, all pods of the node count as one eviction.
     private func countedEvictions(_ pods: [Int]) -> [Int: Int] {
         let counts = countedPods(pods)
         return counts.reduce(into: [:]) {

@@ -1,8 +1,9 @@
 package import ClusterModel
 
 extension PlanVerifier.WaveReplay {
-    /// Checks the rules for control-plane nodes. Each is drained alone, and in an upgrade before the workers. The drain
-    /// must not lose the etcd quorum or the last API server.
+    /// Checks the rules for control-plane nodes. Each control-plane node must be drained alone. In an upgrade,
+    /// control-plane nodes must come before the workers. The drain must not break the etcd quorum or stop the last API
+    /// server.
     func controlPlaneViolations(_ wave: Wave) -> [PlanViolation] {
         let members = members(of: wave)
         let leaving = members.filter(isControlPlane)
@@ -44,7 +45,8 @@ extension PlanVerifier.WaveReplay {
         return present < majority ? .quorum(ready: present, needed: majority, members: members.count) : nil
     }
 
-    /// Checks that an API server remains. A cluster with only one API server is exempt.
+    /// Checks that at least one API server stays available while the `leaving` nodes are down. A cluster with only one
+    /// API server is exempt.
     private func outageViolation(_ leaving: [Int]) -> PlanViolation.ControlPlaneViolation? {
         let servers = verifier.controlPlane.servers
         guard servers.count > 1, let last = leaving.first(where: { servesAPI($0) && node($0).ready }) else {
@@ -63,7 +65,8 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Whether a worker was already upgraded to the minor that this control-plane wave installs.
+    /// Whether this control-plane wave comes too late: an earlier wave has already upgraded a worker to the same minor
+    /// version.
     private func followsWorkers(_ wave: Wave) -> Bool {
         guard let version = version(of: wave) else { return false }
         return maintained.contains { name in
@@ -73,8 +76,8 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Checks the drain order on the live cluster. The node with the leading controller manager or scheduler must come
-    /// after the API server nodes in `remaining`.
+    /// Checks the drain order on the live cluster. The node that runs the current leader of the controller manager or
+    /// scheduler must be drained after the other API server nodes. `remaining` names the nodes of later waves.
     func leaderViolations(_ wave: Wave, remaining: Set<String>) -> [PlanViolation] {
         guard let leader = verifier.leader(of: wave) else { return [] }
         let waiting = remaining.subtracting(wave.nodes).sorted().first { name in
@@ -93,8 +96,8 @@ extension PlanVerifier.WaveReplay {
 }
 
 extension PlanVerifier {
-    /// Why the control plane cannot lose these nodes now. Nil if enough members remain, or if the nodes are already
-    /// down.
+    /// Explains why the control plane would lose its quorum if `nodes` went down now. Nil if enough members would
+    /// remain, or if the nodes are already down.
     ///
     /// - Parameter moment: The current time. Waivers (accepted findings) that have expired by then are ignored.
     package func quorumViolation(without nodes: [String], at moment: Instant) -> String? {

@@ -10,8 +10,8 @@ extension PlanVerifier {
         /// PDB.
         struct BudgetAllowance: Sendable {
             var name: String
-            /// The name that the user gives in a waiver to override this limit: the `NAMESPACE/NAME` of the PDB or
-            /// workload.
+            /// The `NAMESPACE/NAME` of the PDB or workload. The user gives this name in a waiver (an accepted finding)
+            /// to override this disruption limit.
             var subject: String
             var allowed: Int
             var isDefault: Bool
@@ -21,9 +21,10 @@ extension PlanVerifier {
             var isImpossible = false
             /// True if a Kubernetes operator manages the PDB, and lets all pods of one node at a time be evicted.
             var isPerNode = false
-            /// How many pods of one node may be down together.
+            /// How many of the pods that this disruption limit covers may be down together on one node.
             var allowedOnNode = 0
-            /// True if all of the limit's pods on one node may stay down for that node's whole maintenance.
+            /// True if all pods on one node that this disruption limit covers may stay down during that node's whole
+            /// maintenance.
             var toleratesNodeOutage = false
         }
 
@@ -37,11 +38,11 @@ extension PlanVerifier {
 
         /// The limits of all PDBs, followed by Evenkeel's default limits for workloads without a PDB.
         private(set) var limits: [BudgetAllowance]
-        /// For each pod: the limits that its eviction counts against.
+        /// For each pod: the disruption limits, such as PDBs, that its eviction counts against.
         private var evictions: [EvictionCost] = []
 
-        /// If `letsJobsEnd` is true, drains wait for Job pods to finish. Job pods then count against no disruption
-        /// limit.
+        /// Computes how many evictions each disruption limit, such as a PDB, allows in the cluster. If `letsJobsEnd` is
+        /// true, drains wait for Job pods to finish, so Job pods count against no limit.
         init(cluster: Cluster, defaultBudget: CountOrPercent?, letsJobsEnd: Bool = false) {
             let selection = DisruptionBudgetIndex(cluster.budgets)
             var memo = SelectorMatchCache()
@@ -83,21 +84,22 @@ extension PlanVerifier {
                 let own = pod.mayBeReplica ? pod.workload.flatMap { defaults[cluster.defaultBudgetOwner(of: $0)] } : nil
                 let budgets = budgetsOfPod[row.lowerBound]
                 let costs = [false, true].map { cost(isReady: $0, budgets, own, of: cluster.budgets) }
-                // A Pending pod can be evicted without counting against a limit.
+                // Skip Pending pods. Their eviction does not count against any disruption limit, such as a PDB.
                 for index in row where cluster.pods[index].phase != .pending {
                     evictions[index] = costs[cluster.pods[index].ready ? 1 : 0]
                 }
             }
         }
 
-        /// Creates an instance without any limits.
+        /// Creates an instance without any disruption limits, so that every pod may be evicted at any time.
         init(unlimited pods: Int) {
             limits = []
             evictions = Array(repeating: .free, count: pods)
         }
 
-        /// The pod counts for each default limit, which Evenkeel applies to workloads without a PDB. Sorted by
-        /// workload. Workloads that share one limit are listed under the first of them.
+        /// Counts the pods of the workloads without a PDB, to which Evenkeel applies its own disruption limit. The
+        /// result is sorted by workload. Workloads that share one limit have a single entry, under the first of those
+        /// workloads.
         private static func defaultBudgetCounts(
             _ ids: Set<WorkloadID>,
             in cluster: Cluster
@@ -118,6 +120,8 @@ extension PlanVerifier {
             return allCounts.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
         }
 
+        /// Decides which disruption limits, such as PDBs, the eviction of a pod counts against.
+        ///
         /// - Parameter own: The index of the limit that Evenkeel applies to the pod's workload if no PDB selects the
         ///   pod.
         private func cost(isReady: Bool, _ budgets: [Int], _ own: Int?, of all: [DisruptionBudget]) -> EvictionCost {
@@ -129,14 +133,15 @@ extension PlanVerifier {
             return .counted(limit: limit)
         }
 
-        /// The limits that the pod's eviction counts against.
+        /// The disruption limits, such as PDBs, that the pod's eviction counts against.
         func eviction(of pod: Int) -> EvictionCost { evictions[pod] }
     }
 }
 
-/// Counts of the unfinished pods in a range of adjacent pods that have the same pod template.
+/// Pod counts for a group of replicas: pods that are next to each other in the pod list and have the same pod template.
+/// Finished pods are not counted.
 private struct PodCountsPerTemplate {
-    /// The first unfinished pod, or any pod if all are finished.
+    /// A pod that represents this group of replicas: the first unfinished pod, or any pod if all are finished.
     let first: Pod
     var pods = 0
     var healthy = 0
@@ -156,7 +161,7 @@ private struct PodCountsPerTemplate {
     }
 }
 
-/// Counts of the pods under one limit.
+/// Counts of the pods that one disruption limit, such as a PDB, covers.
 private struct PodCountsPerLimit {
     var healthy = 0
     var pods = 0
@@ -164,14 +169,15 @@ private struct PodCountsPerLimit {
     /// The expected number of pods: the sum of the workloads' desired replicas. If a workload has no replica count,
     /// each of its pods adds one. A pod without a controller adds nothing.
     var expected = 0
-    /// True if some controller is not known to have a replica count.
+    /// True if the expected number of pods cannot be computed, because the controller of some pod may have no replica
+    /// count.
     var isUncountable = false
     /// True if a pod has a single-node volume, which prevents a live migration.
     var hasVolumeForOneNode = false
     /// The node that has all the pods. Nil if they are on several nodes.
     private var onlyNode: String?
     private var known: Set<WorkloadID> = []
-    /// The first counted pod.
+    /// The first pod that was counted. It serves as an example of the pods that the disruption limit covers.
     private var example: Pod?
 
     /// Lowers the `allowed` evictions so that a workload keeps its quorum, or a webhook keeps at least one pod.
@@ -207,7 +213,8 @@ private struct PodCountsPerLimit {
         expected += counts.pods
     }
 
-    /// Adds the replicas of a workload, even if none of its pods exists.
+    /// Adds the desired replicas of a workload to the expected number of pods, even if the workload has no pod at the
+    /// moment.
     mutating func expect(_ id: WorkloadID, in cluster: Cluster) {
         if known.insert(id).inserted { expected += cluster.workloads[id]?.replicas ?? 0 }
     }
@@ -230,8 +237,9 @@ extension PlanVerifier.DisruptionsAllowed.BudgetAllowance {
         }
     }
 
-    /// Changes the limit to one whole node at a time, if a Kubernetes operator manages the PDB and relaxes it for a
-    /// cordoned node. The operator must also be able to fail over to another pod.
+    /// Handles a PDB that a Kubernetes operator manages and relaxes for a cordoned node. The disruption limit then
+    /// allows all pods of one node to be evicted, one node at a time. This applies only if the operator can fail over
+    /// to another pod.
     fileprivate mutating func delegateToOperator(
         of budget: DisruptionBudget,
         in cluster: Cluster,
@@ -260,11 +268,12 @@ extension PlanVerifier.DisruptionsAllowed.BudgetAllowance {
         subject = "\(PodID(namespace: workload.namespace, name: workload.name))"
         let maxUnavailable = budget.roundedUp(of: expected)
         let isShared = groups == nil && cluster.serviceGroups[workload] != nil
-        // This limit is only Evenkeel's default and not a real PDB, so it must not block a node forever. For example,
-        // if all pods of the workload run on one node, they may all be down during its maintenance.
+        // This disruption limit is Evenkeel's default for workloads without a PDB, so it must not block a node forever.
+        // For example, if all pods of the workload run on one node, they may all be down during that node's
+        // maintenance.
         toleratesNodeOutage = isShared || workload.hasInterchangeablePods || limitCounts.isOnOneNode
-        // Allow one eviction even though some pods are unhealthy. All replicas must exist, and at least half of them
-        // must be healthy. At least two must be healthy, so that one keeps serving.
+        // Allow one eviction although some pods are unhealthy, if three conditions hold. All replicas must exist. At
+        // least half of them must be healthy. At least two must be healthy, so that one keeps serving.
         let hasEnough = healthy >= max(2, (expected + 1) / 2) && limitCounts.nonTerminating >= expected
         let keepsOne = !isShared && workload.hasInterchangeablePods && hasEnough
         allowedOnNode = max(keepsOne ? min(1, maxUnavailable) : 0, maxUnavailable - max(0, expected - healthy))

@@ -67,7 +67,8 @@ struct InterPodAffinity: Sendable {
         }
     }
 
-    /// Reads the selected pods. Call it after `selections` is filled.
+    /// Stores which pods each affinity and anti-affinity term selects. Call this method only after `selections` has
+    /// evaluated its pod selectors.
     mutating func fill(from selections: PodSelectorEvaluator, cluster: Cluster) {
         for number in antiAffinityTerms.indices {
             antiAffinityTerms[number].selected = selections.pods[antiAffinityTerms[number].query]
@@ -88,9 +89,10 @@ struct InterPodAffinity: Sendable {
 }
 
 extension InterPodAffinity {
-    /// The pod counts of each anti-affinity term by domain, updated as pods move.
+    /// For each anti-affinity term: the number of pods in each topology domain. The counts are updated as pods move.
     struct MatchCounts: Sendable {
-        /// The number of selected pods, by term and domain. `holders` counts the pods that have the term.
+        /// For each anti-affinity term and topology domain: the number of pods that the term selects. In contrast,
+        /// `holders` counts the pods that have the term in their spec.
         private(set) var selected: [[Int: Int]]
         private(set) var holders: [[Int: Int]]
 

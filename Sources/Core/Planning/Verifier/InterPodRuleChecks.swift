@@ -1,8 +1,8 @@
 import ClusterModel
 
-/// Checks the rules between moved pods and other pods, with all pods of the wave on their planned targets.
+/// Checks the inter-pod rules, such as affinity, with all pods of the wave on their planned target nodes.
 ///
-/// Only moved pods are checked. A rule that unmoved pods already break is not the plan's fault.
+/// Only moved pods are checked. If pods that do not move already break a rule, that is not the plan's fault.
 extension PlanVerifier.WaveReplay {
     mutating func placementViolations(_ wave: Wave, _ moves: WaveEvictions) -> [PlanViolation] {
         func claim(
@@ -33,7 +33,8 @@ extension PlanVerifier.WaveReplay {
             + spreadViolations(returns).map { claim($0.arrival, $0.fault) }
     }
 
-    /// Checks the plugin NodePorts: no two pods on a node bind the same port on the same address.
+    /// Checks the rule of the scheduler plugin NodePorts: no two pods on a node may bind the same host port on the same
+    /// address.
     private func portViolations(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
         let wanted = verifier.cluster.pods[pod].hostPorts
         if wanted.isEmpty { return [] }

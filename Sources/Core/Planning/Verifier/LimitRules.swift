@@ -15,8 +15,9 @@ extension PlanVerifier {
 }
 
 extension PlanVerifier.WaveReplay {
-    /// Checks how many nodes the wave takes out of service at once. There are limits in total, for each zone, for each
-    /// pool, and for services that a drain does not evict, such as a DaemonSet.
+    /// Checks that the wave does not take too many nodes out of service at once. There is a limit for the whole
+    /// cluster, for each zone and for each pool. There is also a limit for each service that a drain does not evict,
+    /// such as a DaemonSet.
     func limitViolations(_ wave: Wave) -> [PlanViolation] {
         var violations: [PlanViolation.WaveViolation] = []
         if wave.nodes.isEmpty { violations.append(.empty) }
@@ -63,7 +64,8 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Checks that an upgrade wave names the target or an intermediate version, and that other waves name none.
+    /// Checks the wave's version. In an upgrade, it must be the target version or an intermediate version. In other
+    /// plans, a wave must have no version.
     private func versionViolations(_ wave: Wave) -> [PlanViolation.WaveViolation] {
         guard let wanted = verifier.request.targetVersion else {
             return wave.version.map { [.needlessVersion($0)] } ?? []

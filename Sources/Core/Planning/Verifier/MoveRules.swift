@@ -1,7 +1,7 @@
 import ClusterModel
 
 extension PlanVerifier.WaveReplay {
-    /// Finds evictions that are not allowed at all.
+    /// Finds evictions that are forbidden wherever the pod would move, for example by a do-not-evict annotation.
     func evictionViolations(_ evicted: [[Int]], wave: Int) -> [PlanViolation] {
         evicted.joined().flatMap { index -> [PlanViolation] in
             var problems: [PlanViolation.PodMoveViolation] = []
@@ -23,8 +23,8 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Checks that each evicted pod has exactly one move, from its node to a valid target, and that no other pod has
-    /// one.
+    /// Checks the wave's list of pod moves. Each evicted pod must have exactly one move, from its own node to a valid
+    /// target node. A pod that is not evicted must have no move.
     func moveViolations(_ wave: Wave, evicted: [[Int]], _ moves: WaveEvictions) -> [PlanViolation] {
         let isExpected = membership(evicted.joined())
         let ended = Set(moves.ended)
@@ -63,8 +63,8 @@ extension PlanVerifier.WaveReplay {
         return violations
     }
 
-    /// Checks the target against the plugins NodeUnschedulable, TaintToleration, NodeAffinity and NodeDeclaredFeatures,
-    /// and against the pod's image requirements.
+    /// Checks that the pod may run on its target node. Applies the rules of the scheduler plugins NodeUnschedulable,
+    /// TaintToleration, NodeAffinity and NodeDeclaredFeatures. Also checks that the node can run the pod's images.
     private func targetViolation(
         of pod: Int,
         on name: String,
@@ -85,7 +85,8 @@ extension PlanVerifier.WaveReplay {
         return needs.areMet(by: node) ? nil : .images(needs.unmet(by: node))
     }
 
-    /// Checks the plugin NodeResourcesFit: existing and incoming pods fit on each node without preemption.
+    /// Checks the rule of the scheduler plugin NodeResourcesFit: the existing and the incoming pods must fit on each
+    /// node without preemption.
     func capacityViolations(_ moves: WaveEvictions, wave: Int) -> [PlanViolation] {
         var incoming: [Int: ResourceAmounts] = [:]
         for arrival in moves.arrivals {

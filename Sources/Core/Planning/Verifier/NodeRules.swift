@@ -1,8 +1,8 @@
 import ClusterModel
 
 extension PlanVerifier.WaveReplay {
-    /// Checks every node of the wave. The node must exist, be selected by the request, occur only once, and be Ready.
-    /// No other user or tool may be maintaining it.
+    /// Checks every node of the wave. The node must exist, be selected by the request, be planned only once, and be
+    /// Ready. Also, the node must not be under maintenance by another user or tool.
     func nodeViolations(_ wave: Wave) -> [PlanViolation] {
         var seen: Set<String> = []
         let version = version(of: wave)
@@ -43,8 +43,8 @@ extension PlanVerifier.WaveReplay {
         return work.map { .externalMaintenance($0) } ?? .externalCordon(by: node.cordonOwner)
     }
 
-    /// Whether another tool or user has taken the node out of service. A hold annotation alone does not take a node out
-    /// of service.
+    /// Whether another tool or user has taken the node out of service. An `evenkeel.io/hold` annotation alone does not
+    /// count, because it only postpones the node's maintenance.
     func isTakenOutByOthers(_ node: Node) -> Bool {
         externalViolation(of: node) != nil
             && (isCordonedByOthers(node) || externalMaintenance(on: node)?.takesNodeOut == true)
@@ -59,8 +59,7 @@ extension PlanVerifier.WaveReplay {
         return verifier.run == nil || verifier.run == owner
     }
 
-    /// Whether the run for which the plan is verified has already cordoned the node. The drain of the node has then
-    /// begun.
+    /// Whether the drain of the node has already begun: the run that executes this plan has cordoned the node.
     private func isBeingDrained(_ node: Node) -> Bool {
         node.unschedulable && node.cordonOwner != nil && node.cordonOwner == verifier.run
     }

@@ -26,9 +26,11 @@ extension PlanVerifier {
         policy.canary == nil ? nil : waves.firstIndex { !$0.nodes.allSatisfy(controlPlane.contains) }
     }
 
-    /// Checks the canary flag and the size of a wave. The first worker wave must be a canary (a small wave that is
-    /// observed first). Later waves may also be canaries, until the policy's number of canary nodes is reached. They do
-    /// not have to be, because plans of older versions have only one canary wave.
+    /// Checks a wave's size and its `isCanary` flag. A canary is a small wave that is observed before the others, and
+    /// the first worker wave must be one.
+    ///
+    /// Later waves may also be canaries, until the policy's number of canary nodes is reached. That is optional,
+    /// because plans from older Evenkeel releases have only one canary wave.
     ///
     /// - Parameter workers: The number of workers in earlier waves.
     private func canaryViolations(_ wave: Wave, isFirst: Bool, after workers: Int) -> [PlanViolation.WaveViolation] {
@@ -40,8 +42,8 @@ extension PlanVerifier {
         return count > canary.nodes ? [.canaryTooBig(count, limit: canary.nodes)] : []
     }
 
-    /// Checks the node that runs the leading controller manager or scheduler. It must come after the other
-    /// control-plane nodes that are upgraded to the same version.
+    /// Checks the position of the node that runs the current leader of the controller manager or scheduler. That node
+    /// must be drained after the other control-plane nodes that are upgraded to the same version.
     private func leaderViolations(_ waves: [Wave], at index: Int) -> [PlanViolation] {
         guard let leader = leader(of: waves[index]) else { return [] }
         let later = waves[(index + 1)...].lazy.filter { $0.version == waves[index].version }

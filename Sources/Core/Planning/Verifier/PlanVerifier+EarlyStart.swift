@@ -1,16 +1,17 @@
 package import ClusterModel
 
 extension PlanVerifier {
-    /// The candidate nodes that may start their drain now, while other nodes are still out of service. Each accepted
-    /// candidate is counted when the next one is checked. Checks all rules except capacity.
+    /// Returns the `candidates` that may start their drain now, while other nodes are still out of service. The
+    /// candidates are checked in order, and each accepted one is treated as out of service in the next checks. Checks
+    /// all rules except capacity.
     ///
-    /// If a candidate shares a PDB with a draining node, the PDB must allow the evictions of both at once. Otherwise
-    /// the candidate would be out of service only to wait for the PDB.
+    /// If a candidate shares a PDB with a draining node, the PDB must allow the evictions of both nodes at once.
+    /// Otherwise the candidate would be cordoned, but its evictions would have to wait.
     ///
     /// - Parameters:
     ///   - out: The nodes that are already out of service.
     ///   - draining: The nodes of `out` that still have pods to evict.
-    ///   - version: The version for these nodes. Nil means the target version.
+    ///   - version: The version to which the candidates are upgraded. Nil means the target version.
     ///   - moment: The current time. Waivers (accepted findings) that have expired by then are ignored.
     package func admissible(
         among candidates: [String],
@@ -40,15 +41,18 @@ extension PlanVerifier {
 }
 
 extension PlanVerifier.WaveReplay {
-    /// The violations of these nodes that do not depend on other nodes.
+    /// Checks the wave's nodes against the rules that do not depend on which other nodes are drained, such as version
+    /// skew and forbidden evictions.
     fileprivate func ownViolations(_ wave: Wave) -> [PlanViolation] {
         let evicted = evictions(of: wave)
         return nodeViolations(wave) + skewViolations(wave) + evictionViolations(evicted, wave: wave.number)
             + jobViolations(evicted, wave: wave.number)
     }
 
-    /// - Parameter spent: The evictions that other draining nodes still need under the same disruption limit, such as a
-    ///   PDB. Nil if they need none.
+    /// Whether a disruption limit, such as a PDB, lets one more node start a drain that needs this many evictions.
+    ///
+    /// - Parameter spent: The evictions that other draining nodes still need under the same limit. Nil if they need
+    ///   none.
     fileprivate func allows(_ evictions: Int, of limit: Int, beside spent: Int?) -> Bool {
         guard allowed[limit] > 0 else { return false }
         guard let spent else { return true }

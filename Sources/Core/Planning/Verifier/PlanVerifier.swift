@@ -1,19 +1,19 @@
 package import ClusterModel
 
-/// Verifies a plan independently of the search, by recounting everything from the cluster.
+/// Verifies a plan. To be independent of the planner's search, it computes everything again from the cluster.
 ///
-/// An empty result means that the plan is valid for the given cluster. Unscheduled pods are not checked.
+/// A plan without violations is valid for the given cluster. Unscheduled pods are not checked.
 package struct PlanVerifier: Sendable {
     /// The cluster with each pod as its controller would recreate it.
     private(set) var cluster: Cluster
-    /// The current pods.
+    /// The pods as they exist now. In contrast, `cluster` has the pods as their controllers would recreate them.
     let currentPods: [Pod]
     private(set) var policy: MaintenancePolicy
     let request: PlanRequest
     /// The ID of the run whose cordons are not reported as violations. If nil, the cordons of all Evenkeel runs are
     /// accepted.
     let run: String?
-    /// The waivers that let the plan include nodes that its author has already cordoned. See
+    /// The waivers (accepted findings) that let the plan include nodes that the plan's author has already cordoned. See
     /// `MaintenancePolicy.ownCordons(in:)`.
     var ownCordons: [Waiver]
     let nodeIndices: [String: Int]
@@ -38,7 +38,7 @@ package struct PlanVerifier: Sendable {
     let soleNodeWebhookPods: Set<PodID>
     let riskFinder: EvictionRiskFinder
     let images: ImageRequirementsFinder
-    /// The Jobs that one more eviction would make fail.
+    /// The failure counts of the Jobs that would fail if one more of their pods were evicted.
     let jobFailures: [WorkloadID: JobFailureCount]
 
     package init(cluster present: Cluster, policy: MaintenancePolicy, request: PlanRequest, run: String? = nil) {
@@ -81,8 +81,8 @@ package struct PlanVerifier: Sendable {
         jobFailures = failures.filter { $0.value.count >= $0.value.limit }
     }
 
-    /// Creates a verifier for a plan whose run has not started. Every existing cordon is treated as another user's or
-    /// tool's, unless the policy accepts it.
+    /// Creates a verifier for a plan whose run has not started. So every existing cordon must come from another user or
+    /// tool. Such a cordon is a violation, unless the policy accepts it.
     package init(beforeRunOn cluster: Cluster, policy: MaintenancePolicy, request: PlanRequest) {
         let accepted = policy.ownCordons(in: cluster)
         self.init(
@@ -113,8 +113,8 @@ package struct PlanVerifier: Sendable {
         var replay = WaveReplay(of: self, at: moment ?? plan.createdAt)
         let order = orderViolations(plan.waves)
         return zip(plan.waves, order).flatMap { wave, orderProblems in
-            // The state before the wave is needed only to check pods that stay Pending until their own node is back.
-            // Copy it only if the wave has such pods, because a copy is expensive.
+            // Keep a copy of the simulated cluster from before the wave. It is needed only to check pods that stay
+            // Pending until their own node is back. A copy is expensive, so make one only if the wave has such pods.
             let before = wave.moves.contains { $0.to == $0.from } ? replay : nil
             let found = replay.perform(wave) + orderProblems
             return found.isEmpty ? before?.needlessWaits(in: wave) ?? [] : found
@@ -132,13 +132,13 @@ package struct PlanVerifier: Sendable {
 
     /// Checks on the live cluster that `nodes` may be drained together now, in at most `rounds` rounds of evictions.
     ///
-    /// Pod names have changed since planning, so the caller passes new pod placements. If the caller passes nil, only
-    /// the rules that need no placements are checked.
+    /// Pod names have changed since planning, so the caller passes new target nodes for the current pods. If the caller
+    /// passes nil, the rules that need target nodes are skipped.
     ///
     /// - Parameters:
     ///   - version: The version for this wave. Nil means the target version.
-    ///   - remaining: The nodes of later waves. The node with the leading controller manager or scheduler must come
-    ///     after the API server nodes among them.
+    ///   - remaining: The nodes of later waves. If they include an API server node, the node with the leader of the
+    ///     controller manager or scheduler must not be drained yet.
     ///   - moment: Waivers (accepted findings) that have expired by this time are ignored. Nil ignores all waivers.
     package func liveViolations(
         of nodes: [String],

@@ -19,7 +19,8 @@ package enum PlanViolation: Hashable, Sendable {
     /// The wave evicts more pods than a PDB allows, or than Evenkeel's default limit for a workload without a PDB
     /// allows.
     case budget(String, evictions: Int, allowed: Int, rounds: Int, isDefault: Bool, wave: Int)
-    /// A node needs more rounds of evictions than the plan states for the wave.
+    /// The plan gives the wave too few rounds of evictions: one node needs more. In one round, as many pods are evicted
+    /// as the PDBs allow.
     case rounds(claimed: Int, needed: Int, wave: Int)
 
     package enum NodeViolation: Hashable, Sendable {
@@ -62,7 +63,7 @@ package enum PlanViolation: Hashable, Sendable {
         case noVersion(wanted: Version)
         /// The wave has a version although the plan is not an upgrade.
         case needlessVersion(Version)
-        /// The wave's version is neither the target nor an intermediate minor.
+        /// The wave's version is neither the target version of the upgrade nor an intermediate minor version.
         case notOnUpgradePath(Version, wanted: Version)
     }
 
@@ -78,13 +79,13 @@ package enum PlanViolation: Hashable, Sendable {
 
     package enum VersionSkewViolation: Hashable, Sendable {
         case unknownVersion
-        /// Neither a control-plane node nor the API server states a version.
+        /// The version of the control plane is unknown. Neither a control-plane node nor the API server reports it.
         case unknownServerVersion
         case downgrade(from: Version, to: Version)
         case otherDistribution(from: Version, to: Version)
         case tooFar(from: Version, to: Version)
         case newerThanServer(target: Version, server: Version)
-        /// The target is newer than the API server's `--emulated-version`.
+        /// The target version of the upgrade is newer than the API server's `--emulated-version`.
         case newerThanEmulated(target: Version, emulated: Version)
         case tooOld(kubelet: Version, server: Version, limit: Int)
     }
@@ -93,13 +94,13 @@ package enum PlanViolation: Hashable, Sendable {
         case unknownPod
         case missing(node: String)
         case repeated
-        /// The pod has a move, but the wave does not evict it.
+        /// The plan lists a move for the pod, but the wave does not evict that pod.
         case needless
         case wrongOrigin(claimed: String, actual: String)
         case bare(node: String)
         case twoBudgets([BudgetID])
-        /// The pod has no controller, and the user has accepted its eviction. It is not recreated, so its move must not
-        /// name another node.
+        /// The plan moves a pod without a controller to another node. That is wrong, because such a pod is not
+        /// recreated after its eviction.
         case notRecreated(to: String)
         /// A do-not-evict annotation forbids the eviction.
         case doNotEvict
@@ -109,10 +110,10 @@ package enum PlanViolation: Hashable, Sendable {
         case batchPod
         /// The eviction would exceed this `backoffLimit` of the pod's Job.
         case endsJob(limit: Int)
-        /// The pod stays Pending until its own node is back. Meanwhile the wave evicts this other pod of the same PDB
-        /// or workload.
+        /// The pod stays Pending until its own node is back. Meanwhile the wave evicts another pod of the same PDB or
+        /// workload. The value is that other pod.
         case waitsDuringEviction(PodID)
-        /// The plan leaves the pod Pending until its own node is back, although the pod fits on this other node.
+        /// The plan leaves the pod Pending until its own node is back, although the pod fits on the node `couldRunOn`.
         case waitsNeedlessly(couldRunOn: String)
         /// The verifier cannot tell whether the replacement pod will run, for example because of a scheduling gate.
         case unproven(EvictionRisk)
@@ -128,12 +129,12 @@ package enum PlanViolation: Hashable, Sendable {
         case nodeAffinity
         /// The pod's target node was removed in an earlier wave.
         case replaced
-        /// The pod's own anti-affinity excludes a pod in the domain.
+        /// The moved pod's own anti-affinity selects a pod in the topology domain of the target node.
         case antiAffinity(to: PodID, in: TopologyDomain)
-        /// The anti-affinity of a pod in the domain excludes this pod.
+        /// A pod in the topology domain of the target node has an anti-affinity that selects the moved pod.
         case existingAntiAffinity(of: PodID, in: TopologyDomain)
         case affinityKey(String)
-        /// The domain has no pod that satisfies the pod's affinity.
+        /// No pod in the topology domain of the target node satisfies the moved pod's affinity.
         case affinity(in: TopologyDomain)
         case spreadKey(String)
         case spread(in: TopologyDomain, pods: Int, minCount: Int, maxSkew: Int)
@@ -144,7 +145,7 @@ package enum PlanViolation: Hashable, Sendable {
         case takenVolume(ClaimID, by: PodID)
         case takenDisk(String, by: PodID)
         case hostPort(HostPort, with: PodID)
-        /// The node's volume attach limit for this driver would be exceeded.
+        /// The node's volume attach limit for this CSI driver would be exceeded.
         case volumeLimit(driver: String, volumes: Int, limit: Int)
         /// The node does not declare a feature that the pod needs.
         case feature(String)

@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Evaluates many pod selectors in one pass. Each distinct selector is evaluated once, and only against likely pods.
+/// Evaluates many pod selectors in one pass over the pods. Equal selectors are evaluated only once. If a selector
+/// requires a label, only pods with that label are tested.
 struct PodSelectorEvaluator {
     private struct LabelPair: Hashable {
         var label: String
@@ -9,11 +10,11 @@ struct PodSelectorEvaluator {
 
     private var numbers: [PodAffinityTerm: Int] = [:]
     private var queries: [PodAffinityTerm] = []
-    /// The unfinished pods that each query selects. Indexed by query.
+    /// For each registered pod selector: the unfinished pods that it selects.
     private(set) var pods: [[Int]] = []
     private var domainsOfKey: [String: TopologyDomainIndex] = [:]
 
-    /// The domains of a topology key.
+    /// Groups the nodes into topology domains, by the value of their label `key`.
     mutating func domains(_ key: String, of nodes: [Node]) -> TopologyDomainIndex {
         if let known = domainsOfKey[key] { return known }
         let domains = TopologyDomainIndex(key, of: nodes)
@@ -21,7 +22,8 @@ struct PodSelectorEvaluator {
         return domains
     }
 
-    /// Registers a query, and returns its index. `pods` has the result after `fill(from:)`.
+    /// Registers the pod selector of an affinity term, and returns its index. After `fill(from:)` has run, `pods` has
+    /// the selected pods at that index.
     mutating func register(_ term: PodAffinityTerm) -> Int {
         var query = term
         query.topologyKey = ""
@@ -50,7 +52,8 @@ struct PodSelectorEvaluator {
         }
     }
 
-    /// Indexes the queries by one required label. Queries without such a label are listed separately.
+    /// Indexes the registered pod selectors by one label that each selector requires. Selectors that require no label
+    /// are returned in `general`.
     private func index() -> (byPair: [LabelPair: [Int]], general: [Int]) {
         var byPair: [LabelPair: [Int]] = [:]
         var general: [Int] = []
@@ -70,9 +73,10 @@ struct PodSelectorEvaluator {
     }
 }
 
-/// Numbers the values of a topology label, and maps each node to its value.
+/// Maps each node to its topology domain. Each value of the topology label, such as a zone name, is one domain and gets
+/// a number.
 struct TopologyDomainIndex: Sendable {
-    /// The number of each node's value. Nil if the node lacks the label.
+    /// For each node: the number of its topology domain. Nil if the node lacks the topology label.
     private(set) var ofNode: [Int?] = []
     private(set) var values: [String] = []
 

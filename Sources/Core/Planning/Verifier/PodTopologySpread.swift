@@ -2,10 +2,11 @@ import ClusterModel
 
 /// The distinct topology spread constraints of a cluster's pods.
 struct PodTopologySpread: Sendable {
-    /// The settings that decide which nodes count for a constraint.
+    /// The settings that decide which nodes a topology spread constraint includes when it computes the skew.
     struct NodeInclusionPolicies: Hashable, Sendable {
         var topologyKey: String
-        /// The topology keys of all constraints of the pod: a node counts only if it has them all.
+        /// The topology keys of all spread constraints of the pod. A node is included in the skew calculation only if
+        /// it has all of these labels.
         var keys: [String]
         /// The pod's node selector. Empty if the constraint ignores the node selector and the node affinity.
         var nodeSelector: Labels
@@ -35,7 +36,7 @@ struct PodTopologySpread: Sendable {
     private(set) var ofPod: [[Int]]
     /// For each topology spread constraint: the pods that it counts. Finished and terminating pods are left out.
     private(set) var selected: [[Int]] = []
-    /// For each topology spread constraint: the index of its pod selector in `PodSelectorQueries`.
+    /// For each topology spread constraint: the index of its pod selector in `PodSelectorEvaluator`.
     private var queries: [Int] = []
     private(set) var domains: [String: TopologyDomainIndex] = [:]
 
@@ -74,7 +75,8 @@ struct PodTopologySpread: Sendable {
         }
     }
 
-    /// Reads the selected pods. Call it after `selections` is filled.
+    /// Stores which pods each topology spread constraint selects. Call this method only after `selections` has
+    /// evaluated its pod selectors.
     mutating func fill(from selections: PodSelectorEvaluator, cluster: Cluster) {
         selected = queries.map { selections.pods[$0].filter { !cluster.pods[$0].terminating } }
     }
@@ -86,15 +88,15 @@ extension PodTopologySpread {
     struct EligibleDomains: Sendable {
         /// The topology domain of each node. Nil if the spread constraint does not include the node.
         private(set) var domain: [Int?]
-        /// The number of domains, including those without an eligible node.
+        /// The number of topology domains. This also counts domains in which the spread constraint includes no node.
         let width: Int
-        /// The number of eligible nodes in each domain.
+        /// For each topology domain: the number of its nodes that the spread constraint includes.
         private(set) var sizes: [Int: Int] = [:]
         /// True if the topology spread constraint leaves out cordoned nodes.
         let excludesCordoned: Bool
 
-        /// If the constraint has `nodeTaintsPolicy: Honor`, it includes a cordoned node only if the pod tolerates the
-        /// cordon taint.
+        /// Finds the nodes that a topology spread constraint includes, and their topology domains. With
+        /// `nodeTaintsPolicy: Honor`, a cordoned node is included only if the pod tolerates the cordon taint.
         init(_ policies: NodeInclusionPolicies, nodes: [Node], domains: [String: TopologyDomainIndex]) {
             let cordon = Taint(key: Taint.unschedulableKey, effect: .noSchedule)
             let mindsCordon = policies.tolerations.map { !$0.contains { $0.tolerates(cordon) } } ?? false

@@ -31,14 +31,15 @@ extension PlanVerifier.WaveReplay {
     }
 
     /// Checks that the target version belongs to the node's Kubernetes distribution. The distribution is recognized by
-    /// the version suffix, such as `+k3s1`. So the check uses the node's original version, because intermediate
-    /// versions may have no suffix.
+    /// the version suffix, such as `+k3s1`. Intermediate versions in a plan may have no suffix, so the check uses the
+    /// node's version from before the upgrade.
     private func otherDistribution(of index: Int, than target: Version, wave: Int) -> PlanViolation? {
         guard let version = node(index).kubeletVersion, version.cannotBecome(target) else { return nil }
         return .skew(node(index).name, .otherDistribution(from: version, to: target), wave: wave)
     }
 
-    /// Checks for a downgrade of the API server, which may be newer than both its kubelet and the target.
+    /// Checks that the wave does not downgrade the node's API server. Checking the kubelet is not enough, because the
+    /// API server may be newer than the kubelet.
     private func serverDowngrade(of index: Int, wave: Int) -> PlanViolation? {
         let stated = verifier.cluster.effectiveServerVersions[node(index).name] ?? verifier.cluster.serverVersion
         guard let wanted = verifier.request.targetVersion, let stated, servesAPI(index),
@@ -88,8 +89,8 @@ extension PlanVerifier.WaveReplay {
 
     private func workerSkew(of index: Int, to target: Version, wave: Int) -> PlanViolation? {
         guard let oldest = apiServers.min() else {
-            // The API server's version is unknown. Assume that it is at least as new as the newest kubelet before the
-            // plan.
+            // The API server's version is unknown. Assume that it is at least as new as the newest kubelet was before
+            // the first wave.
             let newest = verifier.cluster.nodes.compactMap(\.kubeletVersion).max()
             if let newest, !target.hasLaterMinor(than: newest) { return nil }
             return .skew(node(index).name, .unknownServerVersion, wave: wave)
@@ -100,7 +101,8 @@ extension PlanVerifier.WaveReplay {
 
     private var controlPlane: [Int] { verifier.cluster.nodes.indices.filter(servesAPI) }
 
-    /// The versions of all API servers. Includes the snapshot's server version until a wave upgrades the control plane.
+    /// The versions of all API servers. Also includes the server version that the Kubernetes API reported in the
+    /// snapshot. That version is left out once a wave has upgraded the control plane.
     private var apiServers: [Version] {
         let stated = hasUpgradedControlPlane ? nil : verifier.cluster.serverVersion
         return controlPlane.compactMap { servers[$0] } + (stated.map { [$0] } ?? [])

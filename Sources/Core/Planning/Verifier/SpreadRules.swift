@@ -56,8 +56,8 @@ extension PlanVerifier.WaveReplay {
         return eligible
     }
 
-    /// Among the pods that stay Pending until their own node is back: those that are evicted last. They still run on
-    /// their nodes while all other pods are placed.
+    /// Returns the pods that are evicted last and then stay Pending until their own node is back. These pods still run
+    /// on their nodes while the scheduler places all other pods.
     private func lastToLeave(_ moves: WaveEvictions) -> Set<Int> {
         if moves.waiting.isEmpty { return [] }
         let leaving = moves.arrivals.map(\.pod) + moves.waiting
@@ -68,7 +68,7 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Counts the selected pods by domain.
+    /// Counts the pods that a topology spread constraint selects, in each topology domain.
     private func countByDomain(
         _ number: Int,
         _ eligible: PodTopologySpread.EligibleDomains,
@@ -96,10 +96,10 @@ extension PlanVerifier.WaveReplay {
 
 /// The pod counts of one spread constraint at one moment.
 private struct TopologySpreadCounts {
-    /// The number of selected pods. Indexed by domain.
+    /// For each topology domain: the number of pods that the spread constraint selects.
     var counts: [Int]
-    /// The number of domains that have an eligible node.
+    /// The number of topology domains in which the spread constraint includes at least one node.
     var domains = 0
-    /// The pod count of the emptiest eligible domain.
+    /// The lowest number of selected pods in any topology domain that the spread constraint includes.
     var minCount = 0
 }

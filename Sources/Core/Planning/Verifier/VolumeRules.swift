@@ -34,8 +34,8 @@ extension PlanVerifier.WaveReplay {
             .first { verifier.cluster.volumes[$0]?.deletion != nil }
     }
 
-    /// Checks the plugin NodeVolumeLimits. A volume counts once, however many pods use it. A node without the driver
-    /// can attach none.
+    /// Checks the volume attach limits of the node, as the scheduler plugin NodeVolumeLimits does. A volume counts
+    /// once, however many pods use it. A node without the volume's CSI driver cannot attach the volume.
     private func volumeLimitViolations(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
         let drivers = verifier.volumeDrivers
         let own = attached(by: pod).filter { drivers.contains($0.driver) }
@@ -66,8 +66,9 @@ extension PlanVerifier.WaveReplay {
             return [.takenVolume(volume.claim, by: self.pod(other).id)]
         }
         guard volume.attachesToOneNode else { return [] }
-        // Ignore a pod that is terminating on another node. The volume stays attached there until that pod is gone. The
-        // moved pod must wait for that on any node, so its target is not wrong.
+        // Look for a pod on another node that uses the same volume, but ignore terminating pods. The volume stays
+        // attached to a terminating pod's node until that pod is gone. This delays the moved pod equally on every node,
+        // so its target node is not wrong.
         let away = others.first { other in
             let isLeaving = self.pod(other).terminating && self.pod(other).node != self.pod(pod).node
             return !isLeaving && nodeOfPod[other] != nil && nodeOfPod[other] != node

@@ -1,8 +1,8 @@
 import ClusterModel
 
-/// Verifies the pods that stay Pending until their own node is back. Such a pod must be recreated, and must fit on its
-/// node after the maintenance. It must also stay within its PDBs, and fit on no other node. The user can lift some of
-/// these conditions with a waiver.
+/// Verifies the pods that the plan leaves Pending until their own node is back. Such a pod must be recreated by a
+/// controller, and must fit on its node after the maintenance. Its downtime must not violate its PDBs, and the pod must
+/// fit on no other node. The user can lift some of these conditions with a waiver (an accepted finding).
 extension PlanVerifier.WaveReplay {
     func mayWaitForNode(_ pod: Int) -> Bool {
         verifier.request.letsPodsWait && verifier.cluster.pods[pod].mayWaitForNode
@@ -67,14 +67,14 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Whether the scheduler may put the pod on this node of the wave once the node is back.
+    /// Whether the scheduler may put the Pending pod on this drained node, once the node is back in service.
     private func mayComeBack(_ pod: Int, to node: Node) -> Bool {
         returnViolation(of: pod, to: node) == nil && node.features.isSuperset(of: self.pod(pod).features)
             && verifier.images.requirements(of: self.pod(pod)).areMet(by: node)
     }
 
-    /// Whether the pods that stay Pending during the wave can swap nodes. If so, each pod finds room, in whichever
-    /// order the nodes return.
+    /// Whether these Pending pods have equal requests, and each could return to the node of any of the others. If so,
+    /// every pod finds room, in whichever order the drained nodes come back.
     private func areInterchangeable(_ pods: [Int]) -> Bool {
         let request = requests(of: pods[0])
         let isOneSize = pods.allSatisfy { pod in
@@ -109,8 +109,9 @@ extension PlanVerifier.WaveReplay {
         return nil
     }
 
-    /// Finds a pod on the same node whose eviction `pod` would block. The user has accepted that `pod` stays Pending
-    /// until its node is back. Meanwhile it uses up a disruption limit, such as a PDB, that covers both pods.
+    /// Finds a pod on the same node that could not be evicted because of `pod`. The user has accepted that `pod` stays
+    /// Pending until its node is back. Meanwhile `pod` uses up the disruption limit, such as a PDB, that covers both
+    /// pods.
     private func blockedPod(keptBy pod: Int, among leaving: [Int], _ waiting: Set<Int>) -> Int? {
         for limit in limitIndices(pod) where !toleratesNodeOutage(limit) {
             let matchingPods = leaving.filter { nodeOfPod[$0] == nodeOfPod[pod] && limitIndices($0).contains(limit) }
@@ -153,9 +154,11 @@ extension PlanVerifier.WaveReplay {
             || verifier.disruptionsAllowed.limits[limit].toleratesNodeOutage
     }
 
-    /// Whether a pod that stays Pending until its node is back can be treated as the last one evicted. That needs a
-    /// disruption limit that allows one eviction at a time. The other pods under the limit must be interchangeable with
-    /// this pod, and must have other target nodes.
+    /// Whether a pod that stays Pending until its node is back can be treated as the last pod evicted from that node.
+    /// As the last pod, it blocks no other eviction.
+    ///
+    /// The pod's disruption limit, such as a PDB, must allow one eviction at a time. The other pods under the limit
+    /// must be interchangeable with this pod, and must have other target nodes.
     func isLastEviction(_ pod: Int, after matchingPods: [Int], _ waiting: Set<Int>) -> Bool {
         let limits = limitIndices(pod)
         guard limits.count == 1, allowed[limits[0]] == 1 else { return false }
@@ -166,8 +169,8 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Whether the volumes of two pods allow the same nodes. If so, the pods are interchangeable: whichever is evicted
-    /// first can take a free node.
+    /// Whether the volumes of two pods can be used on the same nodes. If so, either pod could take a node that has
+    /// room, so their eviction order does not matter.
     private func haveEquivalentVolumes(_ one: Int, _ other: Int) -> Bool {
         let (volumes, others) = (verifier.cluster.volumes(of: pod(one)), verifier.cluster.volumes(of: pod(other)))
         if volumes.isEmpty, others.isEmpty { return true }
@@ -196,7 +199,8 @@ private struct VolumeNodeConstraints: Hashable {
 }
 
 extension PlanVerifier.WaveReplay {
-    /// How many other nodes the verifier tries for a pod that the plan leaves Pending until its own node is back.
+    /// The plan may leave a pod Pending until its own node is back. The verifier tries at most this many other nodes,
+    /// to see whether the pod would fit on one of them.
     private static let maxCandidates = 4
 
     /// Finds pods that the plan leaves Pending until their own node is back, although they fit on another node. The
@@ -223,14 +227,17 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Whether the violation is the unmet affinity of a pod that stays Pending until its own node is back. Such a
-    /// violation does not keep the needed pod in place: the scheduler would still put that pod on another node.
+    /// Whether the violation says that the pod affinity of a Pending pod is unmet when that pod returns to its own
+    /// node.
+    ///
+    /// `needlessWaits` ignores such violations. For example, Pending pod B needs pod A on its node. If A fits on
+    /// another node, the scheduler still puts A there, regardless of B.
     private func isUnmetReturnAffinity(_ claim: PlanViolation, in wave: Wave) -> Bool {
         guard case .target(let pod, _, .affinity, _) = claim else { return false }
         return wave.moves.contains { $0.pod == pod && $0.to == $0.from }
     }
 
-    /// The first few nodes that might accept the pod.
+    /// Up to `maxCandidates` other nodes that might accept a pod that the plan leaves Pending.
     private func candidates(for pod: Int, in wave: Wave) -> [Int] {
         let value = self.pod(pod)
         let (request, needs) = (self.requests(of: pod), verifier.images.requirements(of: value))
@@ -258,7 +265,8 @@ extension PlanVerifier.WaveReplay {
             && antiAffinityViolations(of: pod, on: index).isEmpty
     }
 
-    /// Whether the node can reach the pod's volumes. This avoids replaying a wave that would fail anyway.
+    /// Whether the pod's volumes can be used on the node. This quick test avoids simulating a whole wave with a move
+    /// that would fail anyway.
     private func reachesVolumes(of index: Int, from node: Int) -> Bool {
         let pod = self.pod(index)
         return pod.claims.allSatisfy { name in

@@ -4,7 +4,8 @@ import ClusterModel
 /// block a drain.
 struct VerifierWaivers: Sendable {
     private let waivers: [Waiver]
-    /// The nodes whose current cordon the plan's author has accepted.
+    /// The nodes that the plan's author had cordoned before planning, and that are still cordoned. These cordons do not
+    /// block the plan.
     let ownCordons: Set<String>
 
     init(_ policy: MaintenancePolicy, ownCordons: [Waiver], at moment: Instant?) {
@@ -26,14 +27,14 @@ struct VerifierWaivers: Sendable {
     private static let budgetRules: Set<Finding.Rule> = [
         .impossibleBudget, .exhaustedBudget, .unhealthyPods, .uncountedBudget,
     ]
-    /// The rules for a pod that fits on no other node.
+    /// The finding rules which report that a pod fits on no other node.
     fileprivate static let placementRules: Set<Finding.Rule> = [
         .pinnedPod, .noCapacity, .podAffinity, .podAntiAffinity, .topologySpread, .volume, .hostPort,
     ]
 }
 
 extension PlanVerifier.WaveReplay {
-    /// Whether a waiver allows evicting this bare pod, which is not recreated.
+    /// Whether the user has accepted the eviction of this pod, which has no controller and so is not recreated.
     func waivesBare(_ pod: Int) -> Bool {
         let nodeNames = nodeOfPod[pod].map { [node($0).name] } ?? []
         return waivers.covers([.barePod], ["\(self.pod(pod).id)"] + nodeNames)
@@ -53,7 +54,7 @@ extension PlanVerifier.WaveReplay {
             && !verifier.soleNodeWebhookPods.contains(self.pod(pod).id)
     }
 
-    /// Whether a waiver allows the eviction although several PDBs select the pod.
+    /// Whether the user has accepted the eviction of this pod, although several PDBs select it.
     func waivesTwoBudgets(_ pod: Int, _ budgets: [BudgetID]) -> Bool {
         waivers.covers([.twoBudgets], self.pod(pod).waiverSubjects + budgets.map { "\($0)" })
     }

@@ -1,7 +1,8 @@
 import ClusterModel
 
 extension PlanVerifier.WaveReplay {
-    /// The pods that a wave evicts, grouped by their outcome.
+    /// The pods that a wave evicts, grouped by outcome: a pod moves to another node, stays Pending, or is not
+    /// recreated.
     struct WaveEvictions {
         /// The pods that are recreated on another node, with that node.
         var arrivals: [(pod: Int, node: Int)] = []
@@ -13,15 +14,18 @@ extension PlanVerifier.WaveReplay {
         var ended: [Int] = []
         /// The nodes of the wave.
         var members: Set<Int>
-        /// The pod index of each move. Nil if no pod has that name.
+        /// For each planned move of the wave: the index of its pod. Nil if the cluster has no pod with the name that
+        /// the move gives.
         var moved: [Int?]
     }
 
     /// Groups the wave's pod moves by outcome. A move to the pod's own node means that the pod stays Pending until that
-    /// node is back. If the pod is not allowed to do that, it is left out here, and `moveViolations` reports it.
+    /// node is back. A pod that is not allowed to stay Pending is left out of the result, and `moveViolations` reports
+    /// it.
     func classifyMoves(of wave: Wave, evicted: [[Int]]) -> WaveEvictions {
         var isUnclassified = membership(evicted.joined())
-        // Look among the evicted pods first. That is faster than searching all pods of a large cluster.
+        // To find the pod of each move by name, look among the evicted pods first. That is faster than searching all
+        // pods of a large cluster.
         let names = Dictionary(
             evicted.joined().map { (self.pod($0).id.name, $0) },
             uniquingKeysWith: { first, _ in first }

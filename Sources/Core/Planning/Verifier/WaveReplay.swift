@@ -17,7 +17,7 @@ extension PlanVerifier {
         private(set) var used: [ResourceAmounts]
         /// The kubelet version of each node.
         private(set) var versions: [Version?]
-        /// The API server version of each node. Falls back to the kubelet version.
+        /// For each node: the version of its API server. If that version is unknown, the kubelet's version is used.
         private(set) var servers: [Version?]
         private(set) var maintained: Set<String>
         /// The nodes that have been removed.
@@ -49,7 +49,7 @@ extension PlanVerifier {
             }
         }
 
-        /// Checks the wave, then applies it to the state.
+        /// Returns the wave's violations, and then applies the wave to the simulated cluster.
         mutating func perform(_ wave: Wave, hasPlacements: Bool = true) -> [PlanViolation] {
             var found =
                 nodeViolations(wave) + limitViolations(wave) + controlPlaneViolations(wave) + skewViolations(wave)
@@ -69,8 +69,8 @@ extension PlanVerifier {
             return found
         }
 
-        /// The maintenance that another user or tool is doing on the node now. Nil if it is only suspected, or is
-        /// already over.
+        /// The maintenance that another user or tool is doing on the node now. Nil if that maintenance is already over,
+        /// or if Evenkeel only suspects it.
         func externalMaintenance(on node: Node) -> ExternalMaintenance? {
             verifier.externalMaintenance[node.name].flatMap { $0.isCertain && !$0.isOver(at: moment) ? $0 : nil }
         }
@@ -85,7 +85,8 @@ extension PlanVerifier {
         func node(_ index: Int) -> Node { verifier.cluster.nodes[index] }
         func pod(_ index: Int) -> Pod { verifier.cluster.pods[index] }
 
-        /// The wave's nodes that exist, each once.
+        /// The indices of the wave's nodes. Leaves out nodes that do not exist, and names that the wave lists a second
+        /// time.
         func members(of wave: Wave) -> [Int] {
             var seen: Set<Int> = []
             return wave.nodes.compactMap { verifier.nodeIndices[$0] }.filter { seen.insert($0).inserted }

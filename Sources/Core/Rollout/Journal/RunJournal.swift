@@ -7,7 +7,7 @@ package protocol RunJournal: Sendable {
     func begin(_ run: RunRecord) async throws
     /// Records that the run is about to execute `effect`.
     func recordIntent(_ effect: RunEffect, run: String, at instant: Instant) async throws
-    /// Records the outcome of an action.
+    /// Records an event of the run, such as the outcome of an action.
     func record(_ event: RunEvent, run: String, at instant: Instant) async throws
     /// Records samples of the workloads' health.
     func recordSamples(_ samples: [RunHealthSample], run: String) async throws
@@ -15,22 +15,24 @@ package protocol RunJournal: Sendable {
     /// Returns all runs, the newest first. Runs that were started on this computer come before runs from other
     /// computers.
     func runs() async throws -> [RunRecord]
-    /// Returns the events that Evenkeel on this computer needs to resume the run, in the order in which they were
-    /// written.
+    /// Returns the journal events from which Evenkeel on this computer can resume the run, in the order in which they
+    /// were written.
     func events(of run: String) async throws -> [RecordedEvent]
     /// Returns all events of the run. If several computers have executed the run in turn, their events follow each
     /// other.
     func fullHistory(of run: String) async throws -> [RecordedEvent]
-    /// A run can move between computers. Returns the ID of the period in which this journal's computer executes the
-    /// run. Other computers refer to the period by this ID. Nil if there is no such period.
+    /// Returns the ID of the period in which this computer executes the run. Nil if there is no such period.
+    ///
+    /// Evenkeel on another computer can take a run over, for example after a crash. Each computer's period has its own
+    /// ID, so that the next computer can record which period it continues.
     func ownershipID(of run: String) async throws -> String?
     func samples(of run: String) async throws -> [RunHealthSample]
     /// Returns the eviction and deletion requests that the run recorded before it sent them, the earliest first. Empty
     /// if the journal does not record requests in advance.
     func evictionRequests(of run: String) async throws -> [EvictionRequest]
 
-    /// True if the journal's disk is almost full. The space is only enough to record the outcomes of a few started
-    /// steps, and the end of the run.
+    /// True if the journal's disk is almost full. The remaining space is only enough to record the outcomes of a few
+    /// steps in progress, and the end of the run.
     var isLowOnSpace: Bool { get async }
 }
 
@@ -83,7 +85,7 @@ package struct RecordedEvent: Hashable, Sendable, Codable {
     }
 }
 
-/// The health of a workload or a PDB from a given time on.
+/// A health measurement of a workload or a PDB. The values apply from the sample's time until the next sample.
 package struct RunHealthSample: Hashable, Sendable, Codable {
     package enum MonitoredObject: Hashable, Sendable, Codable {
         case workload(WorkloadID)
@@ -96,9 +98,10 @@ package struct RunHealthSample: Hashable, Sendable, Codable {
     package var healthy: Int
     /// The desired replicas of a workload, or the number of healthy pods that a PDB requires.
     package var wanted: Int
-    /// The workloads whose pods a PDB selects; empty for a workload.
+    /// If the sample is about a PDB: the workloads whose pods the PDB selects. Empty if the sample is about a workload.
     package var workloads: [WorkloadID]
-    /// False if the cluster could not be watched from this time on. `healthy` and `wanted` then have no meaning.
+    /// False if Evenkeel's watch on the cluster was down at the time of this sample. In that case, the pod counts
+    /// `healthy` and `wanted` have no meaning.
     package var observed: Bool
 
     package init(

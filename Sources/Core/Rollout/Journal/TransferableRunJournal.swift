@@ -2,16 +2,17 @@ package import ClusterModel
 
 /// A journal that lets Evenkeel on one computer take over a run that another computer has started.
 package protocol TransferableRunJournal: RunJournal {
-    /// Takes a run over from another computer. Saves the run's events that were stored in the cluster. Then begins a
-    /// new period in which this computer executes the run.
+    /// Lets this computer continue a run that Evenkeel on another computer has executed so far. Saves `events`, which
+    /// the other computer stored in the cluster, to this journal. Then records that this computer executes the run from
+    /// now on.
     ///
     /// - Parameters:
-    ///   - term: the ID of the period in which the previous computer executed the run; nil if that computer stored no
-    ///     ID.
+    ///   - term: the ID of the period in which the other computer executed the run. Nil if that computer stored no ID.
     ///   - instant: the time up to which `events` is complete.
     func takeOver(_ run: RunRecord, events: [RecordedEvent], from term: String?, until instant: Instant) async throws
 
-    /// Records the end of a run that this computer executed first, and that another computer then took over and ended.
+    /// Records that a run has ended on another computer. This computer executed the run earlier, and then Evenkeel on
+    /// the other computer took it over.
     func recordRemoteEnd(
         _ run: RunRecord,
         events: [RecordedEvent],
@@ -19,9 +20,9 @@ package protocol TransferableRunJournal: RunJournal {
         until instant: Instant
     ) async throws
 
-    /// Returns the run that was last started or taken over on this computer, regardless of timestamps. Nil if there is
-    /// none.
+    /// Returns the run that was most recently started on this computer, or taken over from another computer. The runs'
+    /// timestamps do not decide the order. Nil if there is no such run.
     ///
-    /// A run that was only imported into the journal is never returned, even if it is newer.
+    /// Runs that were only imported into the journal are ignored, even if they are newer.
     func lastRun() async throws -> RunRecord?
 }

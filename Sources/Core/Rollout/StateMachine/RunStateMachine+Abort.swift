@@ -15,13 +15,15 @@ extension RunStateMachine {
         uncheckedCordons = Set(nodes.filter(\.value.isCordoned).map(\.key))
         for name in nodes.keys {
             nodes[name]?.remark = nil
-            // A crashed process may have cordoned the node without recording it.
+            // This node was about to be cordoned. Assume that it is cordoned: Evenkeel may have crashed after the
+            // cordon, but before writing it to the journal.
             if nodes[name]?.phase == .admitted { nodes[name]?.isCordoned = true }
         }
     }
 
-    /// True if the node's latest step has ended, and the next one has not started. This is only certain in two cases in
-    /// which no new step starts. Either the run was told to halt after the current steps, or it is being aborted.
+    /// True if it is certain that no playbook step is half done on the node. Normally the journal cannot show this,
+    /// because a step may have started just before a crash. It is certain only if the run had stopped starting steps.
+    /// That is the case during an abort, and after a halt that waited only for the current steps.
     package func isBetweenSteps(_ node: String) -> Bool {
         let hasHalted = if case .halted = conclusion { isHurried } else { false }
         guard hasHalted || isAborting, let progress = nodes[node] else { return false }
@@ -30,8 +32,8 @@ extension RunStateMachine {
 
     var nodesBetweenSteps: Set<String> { Set(nodes.keys.filter(isBetweenSteps)) }
 
-    /// Assumes that the next step has started on every node in maintenance, because a process that crashed during a
-    /// step recorded nothing.
+    /// Marks the next playbook step as started on every node in maintenance, except on `idleNodes`. Evenkeel may have
+    /// crashed in the middle of that step, and the journal would not show it.
     mutating func assumeStepsStarted(except idleNodes: Set<String>) {
         for (name, progress) in nodes where progress.isCordoned && !idleNodes.contains(name) {
             let phase = progress.failure?.phase ?? progress.phase
@@ -42,8 +44,8 @@ extension RunStateMachine {
         }
     }
 
-    /// Marks the step as half done until the outcome of its undo is known. If this process crashes during the undo, the
-    /// next process runs the step again, or undoes it again.
+    /// Marks the playbook step as half done while its undo script runs. If Evenkeel crashes during the undo, a later
+    /// resume runs the step again, and a later abort undoes it again.
     mutating func beginUndo(of step: Int, on node: String) {
         nodes[node]?.changedSteps.removeAll { $0 == step }
         nodes[node]?.stepsDone = step
@@ -56,7 +58,7 @@ extension RunStateMachine {
         if report.outcome != .failed { nodes[node]?.stepBegan = false }
     }
 
-    /// Returns the effects that remain before the abort is complete.
+    /// Returns the actions, such as undo scripts and uncordons, that are still needed to complete the abort of the run.
     func abortEffects(_ context: inout WaveContext?) -> [RunEffect] {
         if context == nil { return [] }
         let owned = cordonedNodes.filter { nodes[$0]?.remark == nil }
@@ -84,14 +86,15 @@ extension RunStateMachine {
     }
 
     private func isMaintained(_ node: String, _ progress: NodeProgress) -> Bool {
-        // A node that is not drained yet does not count as maintained. Without this check, a playbook with no steps
-        // would count as done.
+        // Find the node's phase, because a node that is not drained yet must not count as maintained. Counting the
+        // finished steps is not enough: a playbook without steps would look finished from the start.
         let phase = progress.failure?.phase ?? progress.phase
         if [.pending, .admitted, .draining].contains(phase) { return false }
         return !progress.stepBegan && progress.stepsDone >= spec.steps[node, default: []].count
     }
 
-    /// Returns the steps that have changed the node, or may have.
+    /// Returns the indices of the playbook steps that have changed the node. Includes an unfinished step, which may
+    /// have changed it.
     func stepsToUndo(_ progress: NodeProgress) -> [Int] {
         progress.stepBegan ? progress.changedSteps + [progress.stepsDone] : progress.changedSteps
     }

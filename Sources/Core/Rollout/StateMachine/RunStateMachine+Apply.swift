@@ -53,14 +53,16 @@ extension RunStateMachine {
         }
     }
 
-    /// True if so many nodes have failed that the run must stop. Failed drains have their own limit: such a node is
-    /// uncordoned, and the run continues. But several failed drains point to a common cause, so they stop the run too.
+    /// True if so many nodes have failed that the run must stop.
+    ///
+    /// Failed drains are counted separately from other failures. After one failed drain, the node is simply uncordoned
+    /// and the run continues. But several failed drains suggest a common cause, so they stop the run too.
     private var hasFailedTooOften: Bool {
         let failures = nodes.values.filter { $0.phase == .failed && $0.skippedBy == nil }.compactMap(\.failure)
         if let leader = spec.leader, nodes[leader]?.phase == .failed { return true }
         let undrained = failures.count { [.pending, .admitted, .draining].contains($0.phase) }
-        // In an unattended run, failed preparation steps do not count toward the failure limit. Otherwise a package
-        // mirror that is down for one night would stop the run until a user resumes it.
+        // In an automatically started run, nodes whose preparation steps failed do not count toward the limit on failed
+        // nodes. Otherwise a package mirror that is down for one night would stop the run until a user resumes it.
         let unprepared = spec.isUnattended ? failures.count { $0.phase == .pending } : 0
         return failures.count - undrained >= spec.maxFailures
             || undrained - unprepared >= max(spec.maxFailures, Self.maxFailedDrains)
@@ -77,7 +79,8 @@ extension RunStateMachine {
             nodes[node]?.isCordoned = true
             nodes[node]?.mayBeCordoned = false
             confirmedCordons.remove(node)
-            // The node may have been uncordoned between two steps and may have new pods, so drain it again.
+            // The node is cordoned now, so its drain starts. This also applies to a node that was already in
+            // maintenance. That node may have been uncordoned between two playbook steps, and may have new pods.
             if [.admitted, .inMaintenance].contains(nodes[node]?.phase) { nodes[node]?.enter(.draining, at: instant) }
             workloadsToRecover[node] = cluster.map {
                 Set($0.pods(on: node).filter(\.isEvictable).compactMap(\.workload))
@@ -98,8 +101,9 @@ extension RunStateMachine {
             undo(step, on: node, report)
             endStep(on: node, hasChangedNode: true, at: instant)
         case .leftCordoned(let node, let reason):
-            // The node stays cordoned. If it only keeps a cordon that a user or another tool set earlier, treat it as
-            // if the run had uncordoned it. Do not do so for a failed node whose steps could not be undone.
+            // The run leaves this node cordoned. Outside an abort, this normally means that a user or another tool had
+            // cordoned the node before the run. The run is then done with the node, as after an uncordon. The exception
+            // is a failed node that is only half maintained: it keeps its state.
             let isHalfMaintained =
                 nodes[node].map { $0.phase == .failed && (!$0.isUntouched || $0.podStartCheck == .probeIsDue) } ?? false
             if !isAborting, !isHalfMaintained { applyUncordon(of: node, at: instant) }
@@ -140,9 +144,10 @@ extension RunStateMachine {
         }
     }
 
-    /// Replaces the current wave and all later waves.
+    /// Replaces the current wave and all later waves with `waves`.
     ///
-    /// Nodes of the current wave that an interrupted run has already started join the new first wave.
+    /// Some nodes of the current wave may have started already, before the run was interrupted. These nodes are added
+    /// to the first new wave.
     private mutating func replan(_ waves: [PlannedWave]) {
         var waves = waves
         let done = spec.waves.prefix(waveIndex)
@@ -163,19 +168,19 @@ extension RunStateMachine {
                 )
             }
         resetNodesForNextVersion(except: begun)
-        // A wave has a timeout for passing its validation against the live cluster. If the replaced wave has used up
-        // that timeout, restart it for the new first wave.
+        // A wave may wait only a limited time until it is safe to start on the live cluster. If that time has run out
+        // for the wave that was just replaced, restart the timer for the new wave.
         if let since = waitingSince, now > watchGaps.deadline(for: spec.timeouts.recover, since: since) {
             waitingSince = nil
         }
         postponements += 1
     }
 
-    /// In an upgrade through several versions, a node is maintained once for each version. Resets the progress of the
-    /// current wave's nodes that were finished for an earlier version.
+    /// Resets the progress of the current wave's nodes, so that they can be upgraded again. In an upgrade through
+    /// several versions, each node is maintained once per version. Only nodes that are finished are reset.
     ///
-    /// - Parameter settled: the nodes that keep their progress, because they were already in this wave before the
-    ///   replanning.
+    /// - Parameter settled: the nodes that keep their progress, because they have already started the upgrade to this
+    ///   wave's version.
     private mutating func resetNodesForNextVersion(except settled: [String] = []) {
         for node in wave?.nodes ?? [] where nodes[node]?.phase == .recovered && !settled.contains(node) {
             nodes[node] = NodeProgress()
@@ -226,8 +231,8 @@ extension RunStateMachine {
         if hasChangedNode { nodes[node]?.boot?.orderedAt = nil }
     }
 
-    /// Updates the state after an uncordon. A maintained node becomes `returned`. Any other node waits for its wave
-    /// again.
+    /// Updates a node's state after its uncordon. If the node's maintenance is done, its phase becomes `returned`. If
+    /// the node was uncordoned before its maintenance, it becomes `pending` again.
     private mutating func applyUncordon(of node: String, at instant: Instant) {
         openGates = openGates.filter { $0.point != .node(node) }
         resetEarlyStartDelay()
@@ -240,7 +245,8 @@ extension RunStateMachine {
         nodes[node]?.refusals = [:]
         nodes[node]?.remark = nil
         switch nodes[node]?.phase {
-        // A node that is already finished can be uncordoned manually after the run. Its phase stays.
+        // A node that has failed or is finished keeps its phase. For example, a user may uncordon such a node after the
+        // run has ended.
         case .failed, .returned, .recovered: break
         case .verifying, .returning: nodes[node]?.enter(.returned, at: instant)
         default:
@@ -250,12 +256,14 @@ extension RunStateMachine {
             let who = nodes[node]?.skippedBy
             nodes[node] = fresh
             if let who { return requestSkip(of: node, by: who) }
-            // The node is pending again, so its wave must be validated against the live cluster again.
+            // The node was uncordoned before its maintenance, so it must be drained again. Before that drain, the run
+            // must check again on the live cluster that the wave is safe.
             if stopReason == nil, wave?.nodes.contains(node) == true { isAdmitted = false }
         }
     }
 
-    /// An earlier cause, such as a failure, stays the reason of the halt.
+    /// Begins to stop the run, because a stop was requested. If the run is already stopping, for example after a
+    /// failure, it keeps that earlier reason.
     private mutating func stopOnRequest() {
         if stopReason == nil { (stopReason, stopsOnRequest) = ("interrupted", true) }
     }
@@ -288,15 +296,17 @@ extension RunStateMachine {
             nodes[name]?.skippedBy = nil
             guard let failure = progress.failure else { continue }
             if failure.phase == .returned {
-                // The node's maintenance is over, so it only has to become Ready.
+                // This node failed by turning NotReady after its maintenance. Clear the failure, but do not repeat the
+                // playbook: the node only has to become Ready again.
                 nodes[name]?.failure = nil
                 let phase: NodePhase = wave?.nodes.contains(name) == true ? .returned : .recovered
                 nodes[name]?.enter(phase, at: instant)
                 continue
             }
             if failure.phase == .returning, progress.isCordoned, isUnmaintained(name, progress) {
-                // The run failed to uncordon this node, which has not had its maintenance yet. The node's cordon may
-                // belong to a user or another tool by now, so start again with the cordon.
+                // This node is not maintained yet, and the run's attempt to uncordon it has failed. Since then, a user
+                // or another tool may have changed the cordon. So reset the node's progress: the run begins again by
+                // cordoning it.
                 nodes[name] = NodeProgress()
                 nodes[name]?.enter(.admitted, at: instant)
                 continue
@@ -307,14 +317,15 @@ extension RunStateMachine {
             nodes[name]?.enter(phase, at: instant)
         }
         assumeStepsStarted(except: settled)
-        // Restart the timeouts: the time in which no process executed the run does not count toward them.
+        // Restart the timeouts of the nodes in progress. The time for which the run was stopped must not count toward
+        // these timeouts.
         for (name, progress) in nodes where progress.phase != .pending && progress.phase != .recovered {
             nodes[name]?.since = instant
             nodes[name]?.leavingSince = progress.leavingSince.mapValues { _ in instant }
         }
         uncheckedCordons = Set(nodes.filter(\.value.isCordoned).map(\.key))
         for (name, progress) in nodes where [.admitted, .draining].contains(progress.phase) {
-            // A crashed process may have cordoned the node without recording it.
+            // Evenkeel may have crashed after it cordoned the node, but before it wrote the cordon to the journal.
             if !progress.isCordoned { nodes[name]?.mayBeCordoned = true }
             if progress.isUntouched, !progress.isPoweredOff { nodes[name]?.needsProof = true }
         }
@@ -338,7 +349,8 @@ extension RunStateMachine {
         return progress.phase == .failed && progress.failure?.phase != .returned
     }
 
-    /// Appends a last wave with the nodes of finished waves that have to be retried.
+    /// Adds one more wave at the end of the run. The new wave retries the nodes that failed or were skipped in earlier
+    /// waves.
     private mutating func appendRetryWave() {
         let passed = spec.waves.prefix(waveIndex).flatMap(\.nodes)
         let coming = Set(spec.waves.dropFirst(waveIndex).flatMap(\.nodes))

@@ -4,14 +4,15 @@ import Planning
 /// Handles canary waves: small waves that test the playbook first. No larger wave starts until enough canary nodes were
 /// maintained and then watched for problems.
 extension RunStateMachine {
-    /// Returns the nodes of the wave that completed their maintenance. Skipped and failed nodes prove nothing about the
-    /// playbook.
+    /// Returns the nodes of the wave that have completed their maintenance. Skipped and failed nodes are left out,
+    /// because they do not show that the playbook works.
     func maintainedNodes(of wave: Wave) -> [String] {
         wave.nodes.filter { [.returned, .recovered].contains(nodes[$0]?.phase) }
     }
 
-    /// Inserts a new canary wave (a small wave that tests the playbook first). This is needed if the planned canary
-    /// wave maintained too few nodes, or if replanning has removed it.
+    /// Inserts a new canary wave (a small wave that tests the playbook first) before `wave`, if one is needed. It is
+    /// needed if too few nodes of the planned canary wave were maintained, for example because some were skipped. It is
+    /// also needed if the waves were planned again without a canary wave.
     ///
     /// - Returns: nil if `wave` may start.
     func replaceCanary(before wave: Wave, _ cluster: LiveCluster) -> [RunEffect]? {

@@ -4,13 +4,14 @@ import Planning
 /// Tracks whether the run's nodes still have the cordon that the run has set. A user or another tool may uncordon or
 /// cordon a node at any time.
 extension RunStateMachine {
-    /// Finds half-maintained nodes that a user or another tool has uncordoned, or cordoned anew, while the run was
-    /// stopped. The run skips these nodes.
+    /// After a resume, finds the half-maintained nodes that no longer have this run's cordon. While the run was
+    /// stopped, a user or another tool has uncordoned them, and perhaps cordoned them again. The run skips these nodes.
     ///
-    /// Only the first snapshot after a resume is checked, and nodes that are not Ready are ignored.
+    /// The check runs once, on the first snapshot of the cluster. It ignores nodes that are not Ready.
     mutating func checkCordonOwners() {
-        // The previous process of this run has recorded these cordons as done. So if one of these nodes is schedulable
-        // now, it was uncordoned later. The previous process itself may have done that just before it ended.
+        // The journal shows that the run cordoned these nodes before it was resumed, so treat these cordons as
+        // confirmed. If one of the nodes is schedulable now, it was really uncordoned afterwards. Evenkeel itself may
+        // have done that, just before its previous process ended.
         confirmedCordons.formUnion(uncheckedCordons)
         defer { uncheckedCordons = [] }
         for node in uncheckedCordons {
@@ -25,7 +26,8 @@ extension RunStateMachine {
         }
     }
 
-    /// Returns the effects that record the skip of each node in `pendingSkips`. Nil if no node is about to be skipped.
+    /// Returns the actions that write a `skipped` event to the journal for each node in `pendingSkips`. Nil if no node
+    /// is about to be skipped.
     func pendingSkipEffects() -> [RunEffect]? {
         pendingSkips.isEmpty
             ? nil : pendingSkips.sorted { $0.key < $1.key }.map { .record(.skipped(node: $0.key, because: $0.value)) }
@@ -36,8 +38,9 @@ extension RunStateMachine {
         node.unschedulable && (node.cordonOwner.map { $0 == spec.run ?? $0 } ?? false)
     }
 
-    /// True if the user has accepted any external cordon or hold annotation (`evenkeel.io/hold`) on this node. This
-    /// needs an unexpired waiver for the finding `foreign-cordon` or `foreign-work`.
+    /// True if the user allows maintaining this node, even if another tool has cordoned it or has set the annotation
+    /// `evenkeel.io/hold`. The user allows this with a waiver, which accepts the finding `foreign-cordon` or
+    /// `foreign-work`. An expired waiver does not count.
     package func isWaived(_ node: String) -> Bool {
         spec.waivers.contains {
             [.externalCordon, .externalMaintenance].contains($0.rule) && $0.subject == node && now < $0.expires
@@ -45,18 +48,20 @@ extension RunStateMachine {
         }
     }
 
-    /// True if the user has accepted the cordon that `owner` has set on this node, with a waiver that has not expired.
+    /// True if the user allows maintaining this node although `owner`, such as another tool, has cordoned it. This
+    /// needs a waiver (an accepted finding) that has not expired.
     package func acceptsCordon(of node: String, by owner: String?) -> Bool {
         isWaived(node) || spec.waivers.contains { $0.isForCordon(of: node, by: owner) && now < $0.expires }
     }
 
-    /// True if the node is cordoned, and the user has accepted that cordon with a waiver that has not expired.
+    /// True if the node is cordoned, and the user allows maintaining it in spite of that cordon. This needs a waiver
+    /// (an accepted finding) that has not expired.
     package func hasAcceptedCordon(_ node: Node) -> Bool {
         node.unschedulable && acceptsCordon(of: node.name, by: node.cordonOwner)
     }
 
-    /// Records which of the run's nodes the watch has shown as cordoned. Only for these nodes can a later uncordon be
-    /// detected.
+    /// Records the nodes for which the watch has confirmed this run's cordon. If such a node is schedulable later, it
+    /// was really uncordoned. For any other node, the watch may simply not show the cordon yet.
     mutating func watchCordons() {
         for node in nodes.keys { watchCordon(node) }
     }
@@ -65,8 +70,8 @@ extension RunStateMachine {
         if nodes[node]?.isCordoned == true, cluster?.node(node)?.unschedulable == true { confirmedCordons.insert(node) }
     }
 
-    /// Cordons a node again if a user or another tool uncordoned it during its drain. No more pods are evicted until
-    /// then. If this happens to the node a second time, the run skips the node.
+    /// Cordons a node again if a user or another tool has uncordoned it during its drain. No pods are evicted from the
+    /// node until it is cordoned again. If the node is uncordoned a second time, the run skips it.
     ///
     /// - Returns: nil if the node is still cordoned.
     func cordonAgain(_ node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> [RunEffect]? {
@@ -77,10 +82,11 @@ extension RunStateMachine {
         return [.record(.skipped(node: node, because: .takenOver(by: nil, progress.stepsDone, of: steps)))]
     }
 
-    /// After a resume, partly drained nodes must be validated against the live cluster again. Uncordons these nodes,
-    /// unless their validation is already in progress.
+    /// Uncordons the nodes whose drain was interrupted, if that drain cannot continue now. After a resume, such a drain
+    /// continues only when Evenkeel has checked again on the live cluster that it is safe. Nodes for which this check
+    /// is in progress stay cordoned.
     ///
-    /// - Parameter start: the effects that lead to the start of the wave.
+    /// - Parameter start: the actions that the run is about to request in order to start the wave.
     func uncordonUnprovenNodes(while start: [RunEffect]) -> [RunEffect] {
         let present = Set(wave?.nodes ?? [])
         let isBeingProven = (start + inFlight.globalEffects).contains(where: \.leadsToProof)

@@ -6,8 +6,8 @@ extension RunStateMachine {
     /// How long the run waits for an unschedulable pod before it uncordons a node. Capacity may become free in the
     /// meantime.
     static let deadlockTimeout: Duration = .seconds(60)
-    /// The maximum number of times that the run uncordons a node so that an unschedulable pod can start. If more
-    /// uncordons are needed, a lack of capacity is not the cause.
+    /// The maximum number of times that the run uncordons a node to make room for an unschedulable pod. If the pod is
+    /// still unschedulable after that, its problem is probably not a lack of capacity.
     private static let maxDeadlockUncordons = 5
 
     /// Breaks a deadlock: PDBs block all drains until a Pending pod starts, but no schedulable node has room for that

@@ -8,10 +8,12 @@ package import Planning
 extension RunStateMachine {
     static let minEarlyStartDelay: Duration = .seconds(2)
     private static let maxEarlyStartDelay: Duration = .seconds(30)
-    /// The maximum time between two searches for nodes that can start before their wave. A timer is needed, because
-    /// hold annotations (`evenkeel.io/hold`) and waivers expire without any event from the cluster.
+    /// The maximum time between two searches for nodes that can start their maintenance before their planned wave.
+    /// Cluster events alone are not enough to trigger a search. For example, an `evenkeel.io/hold` annotation or a
+    /// waiver (an accepted finding) can expire without any event.
     private static let maxIdleTime: Duration = .seconds(60)
-    /// The maximum number of nodes that one request checks for whether they can start before their wave.
+    /// The run looks for nodes that can start their maintenance before their planned wave. This is the maximum number
+    /// of nodes that one such search selects for a check on the live cluster.
     private static let maxCandidates = 100
 
     mutating func earlyStarts(during wave: Wave, _ cluster: LiveCluster) -> [RunEffect] {
@@ -58,8 +60,9 @@ extension RunStateMachine {
         return nodeCounts().unavailable < MaintenancePolicy.limit(maxOut, of: cluster.nodes.count) + ahead
     }
 
-    /// Returns how many more nodes may start their playbook now, under the `maxOut` limit. Nodes that were drained in
-    /// advance (`drainAhead`) wait until other nodes are back in service.
+    /// Returns how many more nodes may start their playbook now, under the limit on nodes in maintenance (`maxOut`).
+    /// With the `drainAhead` setting, more nodes than that may be drained. These extra nodes wait until other nodes
+    /// finish their maintenance.
     func freeMaintenanceSlots(_ cluster: LiveCluster) -> Int {
         guard spec.drainAhead != nil, let maxOut = spec.maxOut else { return .max }
         // Failed nodes do not count toward the limit on nodes in maintenance. No step runs on them, and they may stay
@@ -85,8 +88,8 @@ extension RunStateMachine {
         return spec.gates.waves.isEmpty ? coming : coming.prefix(1)
     }
 
-    /// Returns the nodes that could start instead of the blocked current wave, in the plan's order. Empty if the order
-    /// of the waves matters.
+    /// Returns the nodes that could be maintained first if the current wave is not safe to start, in the plan's order.
+    /// Empty if the waves must keep their order, for example in an upgrade of the control plane.
     package func alternativeNodes(for wave: Wave) -> [String] {
         guard spec.pace == .eager, stopReason == nil, !wave.isCanary, !hasBegun(wave), !spec.haltsOnDrift,
             spec.gates.waves.isEmpty, spec.lastWave == nil, !upgradesControlPlane(wave), let cluster
@@ -115,10 +118,12 @@ extension RunStateMachine {
         spec.waves.dropFirst(waveIndex).prefix { !$0.isCanary && $0.version == wave.version }
     }
 
-    /// Returns the nodes of later waves that might start now, in the plan's order. Nodes that were slow in earlier runs
-    /// come first, the slowest at the front, because starting them late delays the run.
+    /// Returns the nodes of later waves that might start their maintenance now, in the plan's order. Nodes that were
+    /// slow in earlier runs come first, the slowest at the front. Starting a slow node late would delay the end of the
+    /// run.
     ///
-    /// - Returns: in `holds`, the disruption limit (such as a PDB) that blocks each other node that was checked.
+    /// - Returns: the candidates in `nodes`. For each rejected node, `holds` has the disruption limit, such as a PDB,
+    ///   that blocks it.
     private func earlyStartCandidates(
         _ waves: ArraySlice<Wave>,
         _ cluster: LiveCluster
@@ -146,9 +151,9 @@ extension RunStateMachine {
         return (selected, holds)
     }
 
-    /// `blockingLimits` caches which disruption limit, such as a PDB, keeps each node from starting before its wave.
-    /// Clears the entries that this cluster change may have made invalid. A change of only a PDB's status clears
-    /// nothing.
+    /// Removes the entries of the cache `blockingLimits` that this cluster change may have made outdated. The cache
+    /// says which disruption limit, such as a PDB, keeps each node from starting before its planned wave. If only a
+    /// PDB's status has changed, all entries are kept.
     mutating func invalidateBlockingLimits(after change: ClusterChange) {
         if blockingLimits.isEmpty { return }
         switch change {
@@ -170,15 +175,15 @@ extension RunStateMachine {
         return BudgetPrecheck(cluster, defaultBudget: spec.defaultBudget, healthyBefore: baseline, draining: draining)
     }
 
-    /// True if the node may start before its own wave. False for a node that is deleted or already at the target
-    /// version: it is skipped when its own wave comes.
+    /// True if the node may start its maintenance before its planned wave. False if the node is deleted, is blocked by
+    /// another tool, or already has the target version. The run deals with such a node when its planned wave begins.
     private func mayStartEarly(_ node: String, _ cluster: LiveCluster) -> Bool {
         guard let liveNode = cluster.node(node), !isBlockedExternally(node, cluster) else { return false }
         return wantedVersion.map { !cluster.isExactly(at: $0, liveNode) } ?? true
     }
 
-    /// True if a workload has lacked pods for longer than the recovery timeout. Until that workload is healthy again,
-    /// no node starts before its own wave.
+    /// True if a workload has had too few healthy pods for longer than the timeout for its recovery. Until that
+    /// workload is healthy again, no node starts its maintenance before its planned wave.
     private mutating func hasLongShortfall(_ cluster: LiveCluster) -> Bool {
         let missing = shortfalls(in: cluster, nodesAreOut: true).map(\.workload)
         shortfallSince = missing.reduce(into: [:]) { since, workload in
@@ -187,26 +192,28 @@ extension RunStateMachine {
         return shortfallSince.values.contains { now > watchGaps.deadline(for: spec.timeouts.recover, since: $0) }
     }
 
-    /// Doubles the delay before the next attempt to start a node before its own wave. Called after a failed attempt.
+    /// The run tries to start the maintenance of nodes before their planned wave. After a failed attempt, this method
+    /// doubles the delay before the next attempt.
     mutating func backOffEarlyStarts() {
         inFlight.remove(where: \.isEarlyStartProof)
         earlyStartDue = now + earlyStartDelay
         earlyStartDelay = min(earlyStartDelay * 2, Self.maxEarlyStartDelay)
     }
 
-    /// Allows an immediate new attempt to start a node before its own wave, for example after a node was drained or
-    /// uncordoned.
+    /// Lets the run check again at once whether a node can start its maintenance before its planned wave. Called when
+    /// the chances have changed, for example after a node was drained or uncordoned.
     mutating func resetEarlyStartDelay() {
         earlyStartDue = Instant(milliseconds: 0)
         earlyStartDelay = Self.minEarlyStartDelay
     }
 
-    /// Shortens the delay before the next attempt to start a node before its own wave. Called when a pod has become
-    /// healthy, because its PDB may now allow more evictions.
+    /// Lets the run check again soon whether a node can start its maintenance before its planned wave. Called when a
+    /// pod has become healthy, because its PDB may now allow more evictions.
     mutating func shortenEarlyStartDelay() { earlyStartDue = min(earlyStartDue, now + Self.minEarlyStartDelay) }
 
-    /// Moves a node of a later wave into the current wave, and starts the node. If the run is stopping by now, the node
-    /// stays pending, and must be validated against the live cluster again.
+    /// Moves a node of a later wave into the current wave, and starts the node's maintenance. If the run has begun to
+    /// stop in the meantime, the node is moved but not started. After a resume, Evenkeel checks again on the live
+    /// cluster that the node can be drained safely.
     mutating func join(_ node: String, _ healthy: [WorkloadHealth], at instant: Instant) {
         guard spec.waves.indices.contains(waveIndex) else { return }
         startProofCooldown()
@@ -231,7 +238,8 @@ extension RunStateMachine {
 }
 
 extension ExpectedDurations {
-    /// The nodes whose past maintenance took more than 1.5 times the median.
+    /// The nodes whose maintenance in earlier runs took more than 1.5 times the median of all nodes, each with its
+    /// duration.
     fileprivate var slowNodes: [String: Duration] {
         let times = maintenanceByNode.values.sorted()
         if times.isEmpty { return [:] }

@@ -16,8 +16,9 @@ extension RunStateMachine {
         hasEffectInFlight(node) || (cluster.map { !cleanUpFailedNode(node, progress, $0).isEmpty } ?? true)
     }
 
-    /// Skips the wave's pending nodes that a user or another tool has deleted, upgraded or cordoned. Also skips nodes
-    /// with a hold annotation (`evenkeel.io/hold`). Nil if there is nothing to skip.
+    /// Skips the wave's nodes that have not started yet, and that a user or another tool has deleted, upgraded or
+    /// cordoned. Also skips nodes with the annotation `evenkeel.io/hold`, which asks to keep a node in service. Nil if
+    /// there is nothing to skip.
     func skips(in wave: Wave, _ cluster: LiveCluster) -> [RunEffect]? {
         let skips: [RunEffect] = wave.nodes.compactMap { node in
             guard let progress = nodes[node], progress.phase == .pending, !progress.isCordoned else { return nil }
@@ -36,8 +37,9 @@ extension RunStateMachine {
         if let wantedVersion, cluster.isExactly(at: wantedVersion, liveNode), liveNode.ready, !liveNode.unschedulable {
             return NodeSkipReason.alreadyAt(version: wantedVersion)
         }
-        // Do not skip the node while the run has other nodes to maintain. The external cordon or the hold annotation
-        // (`evenkeel.io/hold`) may end before those nodes are done.
+        // Another tool may block this node, with a cordon or with the annotation `evenkeel.io/hold`. Skip such a node
+        // only when the run has no other nodes left to maintain. The block may be removed while the run works on the
+        // other nodes.
         guard isBlockedExternally(node, cluster), !hasOtherNodesToMaintain(cluster) else { return nil }
         return activeHold(liveNode, cluster).map { NodeSkipReason.held(until: $0.until) }
             ?? NodeSkipReason.cordoned(by: nil)
@@ -50,11 +52,12 @@ extension RunStateMachine {
         return holds.compactMap(\.self).first { $0.state == .holding && !$0.isOver(at: wallTime) }
     }
 
-    /// True if a user or another tool has cordoned the node, or has set a hold annotation (`evenkeel.io/hold`). False
-    /// if the user has accepted that with a waiver. The run recognizes its own cordons by their owner annotation.
+    /// True if a user or another tool blocks the node's maintenance, with a cordon or with the annotation
+    /// `evenkeel.io/hold`. False if the user has told Evenkeel to ignore that block. The run's own cordons do not
+    /// count; it recognizes them by an annotation with the run's ID.
     func isBlockedExternally(_ node: String, _ cluster: LiveCluster) -> Bool {
-        // A node that is removed permanently is drained even if it has an external cordon or a hold annotation
-        // (`evenkeel.io/hold`).
+        // A node that is removed permanently is never blocked. It is drained even if another tool has cordoned it, or
+        // has set the annotation `evenkeel.io/hold`.
         guard spec.returnsNodes, let liveNode = cluster.node(node) else { return false }
         let isCordonedByOthers = liveNode.unschedulable && !ownsCordon(liveNode) && !hasAcceptedCordon(liveNode)
         return (isCordonedByOthers || activeHold(liveNode, cluster) != nil) && !isWaived(node)
@@ -68,14 +71,15 @@ extension RunStateMachine {
         }
     }
 
-    /// Uncordons a failed node if no step has changed it. If steps have changed the node, undoes them first. That
-    /// requires an undo script for each of these steps, and `undoesFailures`. In all other cases the node stays
-    /// cordoned for inspection.
+    /// Cleans up after a node has failed. If no playbook step has changed the node, uncordons it. Otherwise undoes the
+    /// steps first, if each has an undo script and the settings ask for that (`undoesFailures`). In all other cases the
+    /// node stays cordoned for inspection.
     func cleanUpFailedNode(_ node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> [RunEffect] {
         guard progress.failure?.phase != .returning, progress.remark == nil, !hasEffectInFlight(node) else { return [] }
         if progress.hasFailedInService { return isolate(node, progress, cluster) }
         guard progress.isCordoned else { return [] }
-        // If a step has run and was undone, uncordon the node only if the policy says so.
+        // The node has no changes from playbook steps, so normally it can be uncordoned. But if a step has failed and
+        // was undone, uncordon the node only if the user's settings say so.
         if progress.isUntouched {
             if progress.isStepUndone, !spec.undoesFailures { return [] }
             guard needsProbe(progress) else { return [.uncordon(node: node)] }
@@ -91,8 +95,8 @@ extension RunStateMachine {
 }
 
 extension LiveCluster {
-    /// True if the node needs no upgrade to reach `version`. Always false for a version without a patch number, because
-    /// a newer patch may exist.
+    /// True if the node needs no upgrade to reach `version`. Always false if `version` has no patch number, such as
+    /// `1.36`, because a newer patch release may exist.
     func isExactly(at version: Version, _ node: Node) -> Bool {
         version.patch != nil && snapshot.satisfies(version, on: node)
     }

@@ -56,8 +56,8 @@ extension RunStateMachine {
 }
 
 extension RunEffect {
-    /// True if the effect only reads, or can be repeated at any time. So a run may end without waiting for such an
-    /// effect.
+    /// True if the action changes nothing, or can safely be repeated later. So a run may end without waiting for such
+    /// an action to finish.
     var isCancellable: Bool {
         switch self {
         case .checkGate, .validateWave, .validateEarlyStart, .prepare, .rebalance: true

@@ -1,8 +1,8 @@
 import Planning
 
-/// Ends a run after the wave that the user has named, although more waves remain.
+/// Lets the user execute only a part of a plan: the run halts after a chosen wave, although more waves remain.
 extension RunStateMachine {
-    /// Halts the run if the wave comes after the last requested wave. Nil if the wave should be executed.
+    /// Halts the run if the user asked it to stop after an earlier wave than `wave`. Nil if `wave` should be executed.
     func haltAfterLastWave(before wave: Wave) -> [RunEffect]? {
         guard let last = spec.lastWave, wave.number > last, !hasBegun(wave) else { return nil }
         let end = "wave \(last) is done, and the run was to end there"
@@ -13,8 +13,8 @@ extension RunStateMachine {
         return [.record(.halted(reason: reason))]
     }
 
-    /// True if an unattended run has halted to wait for the next maintenance window. A new process resumes the run in
-    /// that window.
+    /// True if an automatically started run has halted to wait for the next maintenance window. A new Evenkeel process
+    /// resumes the run in that window.
     package var awaitsWindow: Bool { isDoneForNow && haltCode == .awaitsWindow }
 
     /// True if the run has halted as requested, without a failure. A later process continues with the next wave.

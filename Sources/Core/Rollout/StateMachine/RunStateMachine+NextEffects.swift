@@ -2,8 +2,8 @@ import ClusterModel
 import Planning
 
 extension RunStateMachine {
-    /// Returns the effects to perform now, given the state and the live cluster. Effects that are already in flight are
-    /// not repeated.
+    /// Returns the actions to perform now, such as cordons and evictions, based on the run's state and the live
+    /// cluster. Actions that are already in progress are not requested again.
     mutating func decide() -> [RunEffect] {
         guard conclusion == nil else { return [] }
         var wanted = (stopReason == nil ? advance() : windDown()).filter { !inFlight.contains($0) }
@@ -30,8 +30,8 @@ extension RunStateMachine {
         }
         guard isAdmitted else {
             let start = awaitWindow(for: wave, cluster) ?? awaitGates(before: wave) ?? awaitProof(of: wave)
-            // An interrupted run may have started some nodes of the wave. These nodes continue at once, even if the
-            // rest of the wave may not start yet.
+            // Some nodes of the wave may have started their maintenance before the run was interrupted. These nodes
+            // continue at once, even if the other nodes of the wave may not start yet.
             return start + uncordonUnprovenNodes(while: start) + (hasBegun(wave) ? work(on: wave, cluster) : [])
         }
         var rest = wave
@@ -74,8 +74,8 @@ extension RunStateMachine {
 
     private mutating func awaitProof(of wave: Wave) -> [RunEffect] {
         if let cluster, let skip = skips(in: wave, cluster) { return skip }
-        // This wave has just begun to wait. So forget why an earlier wave failed its validation against the live
-        // cluster.
+        // Before a wave starts, the run checks on the live cluster that the wave is safe. If the checks for this wave
+        // are only beginning, clear the failure reason that is left from an earlier wave.
         if waitingSince == nil { proofFailure = nil }
         let began = waitingSince ?? now
         waitingSince = began
@@ -85,15 +85,15 @@ extension RunStateMachine {
         return now < due ? [.wake(at: due)] : [.validateWave(wave: wave.number), .wake(at: now + .seconds(2))]
     }
 
-    /// Handles a wave that did not pass its validation against the live cluster in time. Postpones the wave until after
-    /// the other waves with the same target version, at most twice in a row. Halts the run if the wave cannot be
-    /// postponed.
+    /// Handles a wave that did not become safe to start on the live cluster before its timeout. Moves the wave to a
+    /// later position, after the other waves that upgrade to the same version. At most two waves in a row are postponed
+    /// like this. Halts the run if the wave cannot be postponed.
     private func postponeOrHalt(_ wave: Wave) -> RunEvent {
         let reason = "wave \(wave.number) could not be proven safe in \(DurationFormatter.text(spec.timeouts.recover))"
         let why = proofFailure.map { ": \($0)" } ?? ""
         let later = spec.waves.dropFirst(waveIndex + 1)
-        // A wave that upgrades to a later version can only start after all waves of earlier versions. So postpone this
-        // wave only behind waves with the same target version.
+        // Find the waves that may run before the postponed wave: only those that upgrade to the same version. For
+        // example, all waves for 1.35 must finish before any wave for 1.36 starts.
         let others = later.prefix { $0.version == wave.version }
         let isFree = !wave.isCanary && !hasBegun(wave) && !upgradesControlPlane(wave)
         guard isFree, !others.isEmpty, !spec.haltsOnDrift, postponements < Self.maxPostponements else {
@@ -113,8 +113,8 @@ extension RunStateMachine {
         return wave.nodes.contains(where: cluster.snapshot.controlPlane.contains)
     }
 
-    /// The maximum number of waves that are postponed in a row. After that, the cause is assumed to affect the whole
-    /// cluster.
+    /// The maximum number of waves in a row that the run moves to a later position because they are not safe to start.
+    /// If the next wave is not safe either, the cause probably affects the whole cluster, and the run halts.
     private static let maxPostponements = 2
 
     private func finishWaveIfDone(_ wave: Wave, _ cluster: LiveCluster) -> [RunEffect] {
@@ -125,17 +125,16 @@ extension RunStateMachine {
         return [.record(.waveFinished(wave: wave.number))]
     }
 
-    /// Returns a workload that still lacks pods after the wave. If the wave's nodes are removed permanently, pods that
-    /// can only run on those nodes do not count as missing.
+    /// Returns a workload that still has too few healthy pods after the wave. Nil if there is none. If the wave's nodes
+    /// are removed permanently, pods that can only run on those nodes do not count as missing.
     func shortfallAfterWave(in cluster: LiveCluster) -> MissingReplicas? {
         shortfall(in: cluster, nodesAreOut: !spec.returnsNodes)
     }
 
-    /// Returns a workload with fewer healthy pods than at the start of the wave. A workload that was scaled down only
-    /// needs its new size.
+    /// Returns a workload with fewer healthy pods than at the start of the wave. If a workload was scaled down since,
+    /// its new replica count is enough.
     ///
-    /// - Parameter nodesAreOut: if true, pods that stay Pending until their own node is uncordoned do not count as
-    ///   missing.
+    /// - Parameter nodesAreOut: if true, pods that can run only on a cordoned node do not count as missing.
     func shortfall(in cluster: LiveCluster, nodesAreOut: Bool = false) -> MissingReplicas? {
         shortfalls(in: cluster, nodesAreOut: nodesAreOut).min { $0.workload < $1.workload }
     }
@@ -190,7 +189,8 @@ extension RunStateMachine {
         guard isDead || context.cluster.node(node) != nil else {
             return hasEffectInFlight(node) ? [] : [.record(.skipped(node: node, because: .gone))]
         }
-        // Copy the metadata first: the evicted pods may need these labels and taints on the replacement node.
+        // Before the drain, copy the node's labels, taints and annotations to the node that replaces it. The evicted
+        // pods may need these labels and taints in order to run on the new node.
         if let replacementNode = spec.replacementNode, !progress.isMetadataCopied {
             return [.copyNodeMetadata(node: node, replacementNode: replacementNode)]
         }
@@ -209,8 +209,9 @@ extension RunStateMachine {
         let evictable = pods.filter { $0.isEvictable && !staysWithNode($0) }
         if evictable.isEmpty, progress.leaving.isEmpty {
             guard mayGoDown(pods.filter(staysWithNode), progress, &context) else { return [] }
-            // If the node returns to service, do not wait for its replacement pods: they may need this node's capacity.
-            // If the node is removed permanently, the replacement pods must run on other nodes first.
+            // Decide whether the drain is finished. If the node will be uncordoned later, do not wait for the
+            // replacements of its evicted pods: they may need this node's capacity. If the node is removed permanently,
+            // the replacement pods must run on other nodes first.
             let mayGo = spec.returnsNodes || shortfall(in: context.cluster, nodesAreOut: true) == nil
             return mayGo && volumesToDetach(from: node, context.cluster) == nil ? [.record(.drained(node: node))] : []
         }
@@ -218,8 +219,9 @@ extension RunStateMachine {
         return evictions(of: evictable.filter { !$0.terminating }, on: node, progress, &context)
     }
 
-    /// Pods that tolerate the cordon can be scheduled back to the node, and are then unavailable during its
-    /// maintenance. True if their disruption budgets and the policy for Jobs allow that now.
+    /// True if the node's maintenance may start although `pods` are still on the node. These pods tolerate the cordon,
+    /// so the scheduler has put them back on the node during the drain. They will be unavailable during the
+    /// maintenance. So their disruption budgets, and the policy for Jobs, must allow that now.
     private func mayGoDown(_ pods: [Pod], _ progress: NodeProgress, _ context: inout WaveContext) -> Bool {
         if pods.isEmpty { return true }
         if pods.contains(where: { isAwaitedJob($0, progress) }) { return false }
@@ -231,13 +233,15 @@ extension RunStateMachine {
             case .mayAskOperator, .mustWaitForOtherPod, .mustStay: false
             }
         }
-        // Keep the reserved disruptions only if all pods got one. Otherwise this node must wait anyway, and pods on
-        // other nodes can use those disruptions.
+        // `trial` is a copy of the tracker in which these pods have used up allowed disruptions. Keep the copy only if
+        // all the pods may go down. Otherwise this node must wait anyway, so leave the allowed disruptions to pods on
+        // other nodes.
         context.budgetTracker = mayAll ? trial : tracker
         return mayAll
     }
 
-    /// True for a batch pod, such as that of a Job, that the policy allows to finish before the drain continues.
+    /// True for a batch pod, such as a Job's pod, that the drain must not evict now. The user's policy for Jobs says to
+    /// wait for such a pod to finish.
     private func isAwaitedJob(_ pod: Pod, _ progress: NodeProgress) -> Bool {
         guard pod.isBatch else { return false }
         return spec.jobs == .never || jobDeadline(for: progress).map { now < $0 } ?? false
@@ -294,18 +298,20 @@ extension RunStateMachine {
             )
         }
         guard progress.leaving.isEmpty, inFlight.effects(on: node).isEmpty else { return [] }
-        // Also check the pods that cannot be evicted right now, such as pods that wait for a retry after a refused
-        // eviction.
+        // The code below applies only if PDBs block every pod on the node. So also check the pods that were left out
+        // above, such as pods that wait to retry a refused eviction. Use a copy of the tracker, so that this check uses
+        // up no allowed disruptions.
         var others = tracker
         let rest = pods.filter { pod in !due.contains { $0.uid == pod.uid } }.map { others.reserveEviction(of: $0) }
         guard (answers.map(\.1) + rest).allSatisfy(\.isBlocked) else { return [] }
         return answers.compactMap { lastResort(for: $0, $1, on: node, progress) }
     }
 
-    /// True if the last healthy pod of each workload must not be evicted yet. This applies while a maintained,
-    /// uncordoned node has not started any pod, and so may be broken. Other pods are evicted first, so that their
-    /// replacements test that node. If no replacement is scheduled to that node, waiting cannot help, and the last pods
-    /// are evicted too.
+    /// True if the last healthy pod of each workload must not be evicted yet.
+    ///
+    /// A maintained node that has not started any pod since its uncordon may be broken. A workload could lose its last
+    /// pod if the replacement were scheduled to that node. So other pods are evicted first, and their replacements test
+    /// the node. If none of them is scheduled to the node, waiting cannot help, and the last pods are evicted too.
     private func keepsLastPods(among pods: [Pod], _ progress: NodeProgress, _ context: inout WaveContext) -> Bool {
         guard hasUnprovenNodesInService else { return false }
         let lastPods =
@@ -317,9 +323,9 @@ extension RunStateMachine {
         return isEvicting || hasOthers && now < max(progress.since, podChecks.lastEviction) + Self.schedulingTimeout
     }
 
-    /// Handles a pod when PDBs block all pods that are left on the node. Requests the eviction anyway, so that a
-    /// Kubernetes operator that manages the pod can react. In the end, deletes the pod if the user has allowed that
-    /// with a waiver.
+    /// Decides what to do with a pod when PDBs block all pods that are left on the node. First requests the eviction
+    /// anyway, because a Kubernetes operator (a controller) may react by moving the pod. If that does not help, deletes
+    /// the pod, but only if the user has allowed bypassing its PDB.
     private func lastResort(
         for pod: Pod,
         _ permission: AllowedEvictionTracker.EvictionDecision,
@@ -340,7 +346,7 @@ extension RunStateMachine {
     }
 
     /// The time that a Kubernetes operator (a controller) gets to move a pod or relax its PDB, after the first refused
-    /// eviction. Only after this time is the pod deleted, if the user has allowed that with a waiver.
+    /// eviction. After this time, Evenkeel deletes the pod if the user has allowed bypassing the PDB.
     static let operatorGracePeriod: Duration = .seconds(60)
 
     /// Returns the time until which the drain waits for the pods of Jobs. Nil if the policy sets no such time.
@@ -355,7 +361,8 @@ extension RunStateMachine {
         return max(0, limit - requestedEvictions - nodes.values.reduce(0) { $0 + $1.leaving.count })
     }
 
-    /// Returns, by UID, the pods that this run is evicting, and the pods that stay on a node during its maintenance.
+    /// Returns, by UID, the pods that must count as unavailable although the cluster may still show them as healthy.
+    /// These are the pods that this run is evicting, and the pods that stay on a node during its maintenance.
     private func leavingPods(_ cluster: LiveCluster) -> [String: PodID] {
         var leaving = podsDownWithNodes(cluster)
         for progress in nodes.values { leaving.merge(progress.leaving) { first, _ in first } }
@@ -379,7 +386,8 @@ extension RunStateMachine {
         )
     }
 
-    /// By cordoned node and workload: the number of pods that stay Pending until this node is back.
+    /// For each cordoned node and each workload: the number of pods that can run only on that node. They stay Pending
+    /// until the node is uncordoned.
     private var waitingByNode: [String: [WorkloadID: Int]] {
         if waitingForNode.isEmpty { return [:] }
         return nodes.filter { $0.value.isCordoned }.reduce(into: [:]) { found, node in
@@ -397,8 +405,8 @@ extension RunStateMachine {
 
     func verify(_ node: String, _ cluster: LiveCluster) -> [RunEffect] {
         guard spec.returnsNodes else { return [.record(.verified(node: node))] }
-        // The node failed after its uncordon, and must be cordoned again. The previous process may have crashed before
-        // it did that.
+        // This node failed after its uncordon, so it must be cordoned again. The cordon can still be missing here if
+        // Evenkeel crashed right after the failure.
         if nodes[node]?.hasFailedInService == true, nodes[node]?.isCordoned == false { return [.cordon(node: node)] }
         switch uncordonBlocker(of: node, cluster) {
         case nil: return [.record(.verified(node: node))]
@@ -407,11 +415,11 @@ extension RunStateMachine {
         }
     }
 
-    /// Returns the components that must be ready on the node. If none were recorded, the node only has to be free of
-    /// startup taints.
+    /// Returns the components, such as DaemonSet pods, that must be ready on the node again after its maintenance. If
+    /// none were recorded, the node only must have no startup taint, such as `node.cilium.io/agent-not-ready`.
     func requiredReadiness(of node: String) -> NodeReadiness { nodes[node]?.readiness ?? NodeReadiness() }
 
-    /// The kubelet version that the nodes of the current wave must have afterwards.
+    /// The kubelet version that the nodes of the current wave must have after their maintenance.
     var wantedVersion: Version? { wave?.version ?? spec.targetVersion }
 
     func finalEffect(for node: String) -> RunEffect {
@@ -420,7 +428,8 @@ extension RunStateMachine {
     }
 }
 
-/// The values that all nodes of a wave share during one decision, so that they are computed only once.
+/// Values that the state machine shares between all nodes of a wave while it decides on their next actions. So each
+/// value is computed only once per decision.
 struct WaveContext {
     let cluster: LiveCluster
     /// True if every node of the wave is cordoned or finished.
@@ -428,18 +437,20 @@ struct WaveContext {
     /// Tracks how many more pods of each workload may be evicted. All nodes of the wave share the tracker, because two
     /// nodes may have pods of the same workload. Nil until it is needed.
     var budgetTracker: AllowedEvictionTracker?
-    /// True if a maintained node may be broken. No pod is evicted then, and no node starts its first step.
+    /// True if evictions are paused, because a node that was already maintained may be broken. During this pause, no
+    /// further node starts its playbook either.
     var blocksEvictions = false
-    /// True if a pod is about to start that can show whether an already maintained node works. Until then, no other
-    /// node starts its first step.
+    /// True if a pod is expected to start soon on a node that was just maintained. That start will show whether the
+    /// node works. While the run waits for the pod, no other node starts its playbook.
     var isFirstPodExpected = false
     /// Counts the healthy pods of each workload, so that the last one can be protected from eviction. Nil until it is
     /// needed.
     var lastPods: LastReplicaGuard?
-    /// How many more nodes may start their playbook. Nil until it is needed.
+    /// How many more nodes may start their playbook now, under the limit on nodes in maintenance. Nil until first
+    /// computed.
     private var maintenanceSlots: Int?
 
-    /// How many more evictions may start. Nil until it is needed.
+    /// How many more evictions may start now, under the limit on concurrent evictions. Nil until first computed.
     private var evictionSlots: Int?
 
     init(_ cluster: LiveCluster) { self.cluster = cluster }
@@ -460,7 +471,8 @@ struct WaveContext {
 }
 
 extension RunEffect {
-    /// True if the executor handles the effect at once, so that it is never in flight and may be requested repeatedly.
+    /// True if this action needs no result, such as setting a timer. Such an action is never tracked as in progress, so
+    /// the state machine may request it repeatedly.
     fileprivate var isImmediate: Bool {
         switch self {
         case .wake, .conclude: true
@@ -468,7 +480,7 @@ extension RunEffect {
         }
     }
 
-    /// True if the current wave cannot finish while this effect is in flight.
+    /// True if the current wave cannot finish while this action is in progress.
     fileprivate var blocksWaveEnd: Bool {
         switch self {
         case .prepare, .cordon, .evict, .delete, .runStep, .undoStep, .uncordon, .validateEarlyStart, .copyNodeMetadata,

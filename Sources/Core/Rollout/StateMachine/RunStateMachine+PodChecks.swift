@@ -7,8 +7,8 @@ import Planning
 /// Normally Evenkeel starts a test pod (the probe pod) while the node is still cordoned. If that is not possible, the
 /// node is uncordoned, and the first regular pod on it serves as the test.
 extension RunStateMachine {
-    /// A probe pod tests that a maintained node can start pods. While a probe pod has been waiting for longer than
-    /// this, no other node starts its maintenance.
+    /// Evenkeel starts a test pod (probe pod) on each maintained node. If that pod has not started after this time, the
+    /// node may be broken. No other node then starts its maintenance while the run waits for the pod.
     static let slowProbeThreshold: Duration = .seconds(30)
     /// How long after an eviction the run waits for the replacement pod to get a node.
     static let schedulingTimeout: Duration = .seconds(30)
@@ -18,7 +18,7 @@ extension RunStateMachine {
         spec.podCheck != nil && spec.returnsNodes && progress.podStartCheck == .probeIsDue
     }
 
-    /// True while the run still needs the result of the node's probe pod.
+    /// True while the run still needs to know whether Evenkeel's test pod (probe pod) starts on the node.
     package func wantsProbe(on node: String) -> Bool {
         guard let progress = nodes[node], progress.isCordoned, needsProbe(progress) else { return false }
         if isAborting { return true }
@@ -26,8 +26,8 @@ extension RunStateMachine {
         return progress.phase == .verifying || progress.phase == .failed && progress.isUntouched
     }
 
-    /// Looks at the maintained nodes that have not yet shown that they can start pods. Records each node on which a
-    /// regular pod has started by now. Such a pod replaces Evenkeel's test pod where none could be created.
+    /// Records each maintained node on which a regular pod has started by now, which shows that the node works. Applies
+    /// only to nodes on which Evenkeel could not create its own test pod.
     func startedFirstPods(_ cluster: LiveCluster) -> [RunEffect] {
         podChecks.unprovenNodes.sorted().compactMap { node in
             guard let progress = nodes[node], let pod = cluster.pods(on: node).first(where: { proves($0, progress) })
@@ -39,7 +39,8 @@ extension RunStateMachine {
     private func proves(_ pod: Pod, _ progress: NodeProgress) -> Bool {
         if pod.isInHostNetwork { return false }
         // A reboot restarts every pod. So a pod that became Ready after the reboot command shows that the node can
-        // start pods. This comparison tolerates clock skew up to the length of the reboot.
+        // start pods. The two times come from different clocks. The result is still correct if the clocks differ by
+        // less than the duration of the reboot.
         if let orderedAt = progress.boot?.orderedAt, pod.isHealthy, let readySince = pod.readySince,
             readySince + spec.windows.clockOffset > orderedAt
         {
@@ -51,8 +52,8 @@ extension RunStateMachine {
         return isNew && (pod.phase == .running || pod.isPendingWithAddress)
     }
 
-    /// Looks at the uncordoned nodes that have not started any pod since their maintenance. Tracks which of them have a
-    /// Pending pod that should start now.
+    /// Tracks the first pod that is scheduled to each node after its maintenance and uncordon. Records since when that
+    /// pod has been Pending without a network, so that a timeout can detect a broken node.
     mutating func watchFirstPods(_ cluster: LiveCluster) {
         for node in podChecks.unprovenNodes {
             guard [.returned, .recovered].contains(nodes[node]?.phase) else { continue }
@@ -60,8 +61,9 @@ extension RunStateMachine {
                 let since = podChecks.firstPods[node]?.since ?? now
                 podChecks.firstPods[node] = PodStartTracker.PendingFirstPod(pod: pod.id, since: since)
             } else if podChecks.firstPods[node] != nil, shortfall(in: cluster, nodesAreOut: true) == nil {
-                // The Pending pod is gone, but that does not mean that it started: Swarm and ECS replace a task that
-                // cannot start. So stop waiting for this node only when no workload lacks a pod.
+                // The Pending pod on this node is gone, but it may never have started. Docker Swarm and ECS remove a
+                // pod (task) that cannot start, and create a new one. So stop the timeout for the node's first pod only
+                // here, where no workload lacks a pod.
                 podChecks.firstPods[node] = nil
             }
         }
@@ -88,8 +90,8 @@ extension RunStateMachine {
         }
     }
 
-    /// Records that a node has failed verification. An already uncordoned node moves to the current wave, because the
-    /// run acts only on that wave's nodes.
+    /// Records that a node has failed the checks after its maintenance. If the node was already uncordoned, it is moved
+    /// to the current wave. The run acts only on the nodes of the current wave, and must cordon this node again.
     mutating func failVerification(of node: String) {
         guard let progress = nodes[node] else { return }
         nodes[node]?.hasFailedVerification = true
@@ -114,18 +116,19 @@ extension RunStateMachine {
             .map { .evict(node: node, pod: $0.id, uid: $0.uid) }
     }
 
-    /// True while an uncordoned node has not started any pod since its maintenance, and a new pod may soon test it.
-    /// That pod can still show that the node is broken.
+    /// True if a pod is expected to start soon on a maintained node that has not started any pod since its uncordon. If
+    /// that pod fails to start, the run learns that the node is broken.
     func isFirstPodExpected(_ cluster: LiveCluster) -> Bool {
         guard hasUnprovenNodesInService else { return false }
         if !podChecks.firstPods.isEmpty { return true }
         return now < podChecks.lastEviction + Self.schedulingTimeout && hasUnscheduledReplacements(cluster)
     }
 
-    /// Returns until when evictions wait for each unproven node that the scheduler does not use yet.
+    /// Returns the times until which evictions pause, one for each just-uncordoned node that the scheduler cannot use
+    /// yet. Covers only nodes that have not started a pod since their maintenance.
     ///
-    /// Kubernetes removes the taint `unschedulable` some time after the uncordon. Pods that are evicted before that go to
-    /// other nodes, and so cannot show that the node is broken.
+    /// Such a node may be broken, and the next replacement pods should test it. But Kubernetes removes the
+    /// `unschedulable` taint only some time after the uncordon. Pods that are evicted earlier would go to other nodes.
     func reopeningDeadlines(_ cluster: LiveCluster) -> [Instant] {
         podChecks.unprovenNodes.compactMap { name in
             guard let progress = nodes[name], [.returned, .recovered].contains(progress.phase),
@@ -142,8 +145,12 @@ extension RunStateMachine {
         podChecks.unprovenNodes.contains { [.returned, .recovered].contains(nodes[$0]?.phase) }
     }
 
-    /// A pod counts even if the wave's proof expected it to wait for its own node. The proof may have seen the unproven
-    /// node before its cordon or its `unschedulable` taint was removed.
+    /// True if a replacement pod is not scheduled yet, and so may still test a maintained node that has not started any
+    /// pod.
+    ///
+    /// Before the wave, Evenkeel predicted which pods would stay Pending because no other node can take them. Such a
+    /// pod still counts here if it can run on the untested node. That node may still have been unschedulable at the
+    /// time of the prediction.
     private func hasUnscheduledReplacements(_ cluster: LiveCluster) -> Bool {
         let unscheduled = Dictionary(grouping: cluster.pods(on: "").compactMap(\.workload), by: \.self)
         let waitingPods = Dictionary(grouping: podChecks.waitingPods.values.joined(), by: \.workload)
@@ -154,7 +161,8 @@ extension RunStateMachine {
         }
     }
 
-    /// True if the pod's replacement needs the pod network, and may run on an unproven node that is uncordoned.
+    /// True if the replacement of this pod could test an uncordoned node that has not started any pod since its
+    /// maintenance. The pod must use the pod network, and must be able to run on such a node.
     private func mayTestUnprovenNode(_ pod: Pod, _ cluster: LiveCluster) -> Bool {
         if pod.isInHostNetwork || pod.drainBehavior == .leavesWithNode { return false }
         let requirements = SchedulingRequirements(
@@ -167,15 +175,16 @@ extension RunStateMachine {
         }
     }
 
-    /// Keeps the specs of the pods that may wait for this node, because the drain deletes these pods.
+    /// Saves the specs of the node's pods whose replacements may stay Pending until this node is uncordoned. The drain
+    /// deletes these pods, but the run still needs their specs to find out on which nodes the replacements can run.
     mutating func rememberWaitingPods(on node: String) {
         podChecks.waitingPods[node] = cluster?.pods(on: node).filter { pod in
             pod.isEvictable && pod.workload.map { waitingForNode[$0] != nil } ?? false
         }
     }
 
-    /// The deadlines of the checks that maintained nodes can start pods. At each of these times, the run must decide
-    /// again.
+    /// The deadlines of the checks that maintained nodes can start pods. The state machine must be woken up at each of
+    /// these times.
     var podCheckDeadlines: [Instant] {
         let probes = podChecks.probes.values.map { watchGaps.deadline(for: Self.slowProbeThreshold, since: $0.since) }
         let reopenings = cluster.map(reopeningDeadlines) ?? []
@@ -189,7 +198,9 @@ extension RunStateMachine {
 struct LastReplicaGuard {
     private var healthy: [WorkloadID: Int]
 
-    /// - Parameter leaving: pods by UID that the run has evicted, and that the cluster may still show as healthy.
+    /// Counts the healthy pods of each workload, without the pods that are being evicted.
+    ///
+    /// - Parameter leaving: the pods that the run has evicted, by UID. The cluster may still show them as healthy.
     init(_ cluster: LiveCluster, leaving: [String: PodID]) {
         healthy = cluster.healthyPods
         for (uid, id) in leaving {

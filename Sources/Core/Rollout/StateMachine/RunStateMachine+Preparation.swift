@@ -10,7 +10,7 @@ extension RunStateMachine {
     /// Returns the effects that prepare the next nodes. Nil if all remaining nodes are prepared.
     func preparation(_ cluster: LiveCluster) -> [RunEffect]? {
         if spec.nodesToPrepare.isEmpty { return nil }
-        // In an upgrade through several versions, a node appears in more than one wave.
+        // List each node only once. In an upgrade through several versions, a node appears in more than one wave.
         var seen: Set<String> = []
         let waiting = spec.waves.dropFirst(waveIndex).flatMap(\.nodes).filter { node in
             seen.insert(node).inserted && spec.nodesToPrepare.contains(node) && !prepared.contains(node)
@@ -23,8 +23,8 @@ extension RunStateMachine {
         return waiting.isEmpty ? nil : next.map { .prepare(node: $0) }
     }
 
-    /// Returns the reason to stop the run if the skipped node is the one that must be upgraded first. Nil for any other
-    /// node.
+    /// Returns the reason to stop the run because `node` was skipped. The run must stop only if `node` is the
+    /// control-plane node that has to be upgraded before all others. Nil for any other node.
     func stopReason(forSkipped node: String, because reason: String) -> String? {
         node == spec.leader ? "\(node), which the other nodes follow, \(reason)" : nil
     }

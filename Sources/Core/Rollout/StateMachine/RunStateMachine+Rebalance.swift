@@ -15,7 +15,7 @@ package struct PodRelocation: Hashable, Sendable, Codable {
 
 /// The progress of moving pods to emptier nodes.
 struct RebalanceProgress: Sendable {
-    /// The move in progress. The next move starts when this workload is healthy again.
+    /// The pod move that is in progress. The next pod is moved only when the workload of this pod is healthy again.
     var relocation: PodRelocation?
     /// The time when the current move started.
     var since = Instant(milliseconds: 0)
@@ -24,7 +24,8 @@ struct RebalanceProgress: Sendable {
     var moved = 0
     /// How full the nodes were before the first move.
     var before: NodeUtilizationRange?
-    /// The workloads that are not moved again: an eviction was refused, or the pod came back to the same node.
+    /// The workloads whose pods the run no longer tries to move to emptier nodes. For each, an eviction was refused, or
+    /// the replacement pod was scheduled to the same node.
     var excludedWorkloads: Set<WorkloadID> = []
     var isOver = false
 
@@ -47,7 +48,7 @@ struct RebalanceProgress: Sendable {
     }
 }
 
-/// Moves pods to emptier nodes after the last node is back.
+/// Moves pods from full nodes to emptier nodes, after the maintenance of all nodes is finished.
 extension RunStateMachine {
     /// Returns the next effects of the rebalancing. Nil if no more pods have to move.
     func rebalance() -> [RunEffect]? {

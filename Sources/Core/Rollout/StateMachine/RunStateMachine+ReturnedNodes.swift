@@ -1,7 +1,8 @@
 import ClusterModel
 import Planning
 
-/// Watches the nodes that this run has maintained. While one of them may be broken, no other node gets the same steps.
+/// Watches the nodes that this run has already maintained. If one of them seems broken, the playbook may be the cause.
+/// So the run does not start the playbook on further nodes in the meantime.
 extension RunStateMachine {
     /// How long an uncordoned node may be NotReady before it counts as failed. A short time is tolerated, because
     /// software on the node may restart the node once more.
@@ -11,8 +12,8 @@ extension RunStateMachine {
         for node in nodes.keys { watchReturned(node) }
     }
 
-    /// Tracks since when a maintained node has been NotReady. A node with an external cordon is ignored, because a user
-    /// is working on it.
+    /// Tracks since when a maintained node has been NotReady. A node that was cordoned from outside this run is
+    /// ignored, because a user is probably working on it.
     mutating func watchReturned(_ node: String) {
         guard [.returned, .recovered].contains(nodes[node]?.phase), spec.returnsNodes,
             let liveNode = cluster?.node(node),
@@ -24,7 +25,8 @@ extension RunStateMachine {
         if notReadySince[node] == nil { notReadySince[node] = now }
     }
 
-    /// The reason why no pod may be evicted now. Nil if no maintained node seems broken.
+    /// The reason why all evictions are paused: a node that was already maintained seems broken. Nil if no such node
+    /// seems broken.
     var evictionBlock: WaitDescription? {
         if let (node, since) = notReadySince.min(by: { ($0.value, $0.key) < ($1.value, $1.key) }) {
             let limit = watchGaps.deadline(for: Self.notReadyTimeout, since: since)
@@ -61,8 +63,9 @@ extension RunStateMachine {
         if !started.isEmpty { return started }
         watchFirstPods(cluster)
         guard startBlock != nil else { return nil }
-        // Check the maintenance window first. Between two windows the run does not hold the cluster's Lease, and users
-        // may work on the nodes. So a NotReady node must not count as failed then.
+        // A maintained node seems broken. But if the run is waiting for a maintenance window, keep waiting and do not
+        // mark the node as failed. Outside the windows, the run has released its lock on the cluster (a Lease). Users
+        // may then work on the nodes, and make them NotReady on purpose.
         if let wave, !isAdmitted, !hasBegun(wave), let waiting = awaitWindow(for: wave, cluster) { return waiting }
         if !isAdmitted { waitingSince = nil }
         let failures = failNotReadyNodes() + overdueFirstPods()

@@ -23,7 +23,8 @@ struct EvictedPod: Sendable {
     /// The tolerance for clock skew between the cluster and the computer that runs Evenkeel.
     private static let clockTolerance: Duration = .seconds(5)
 
-    /// True if `other` replaced this pod while the node was cordoned, judging by names and times.
+    /// True if `other` is the replacement of this evicted pod, and was created while the node was cordoned. This is a
+    /// guess from the pods' names and timestamps.
     func isReplaced(by other: Pod) -> Bool {
         guard other.id.namespace == pod.namespace, Self.namePrefix(of: other.id) == Self.namePrefix(of: pod) else {
             return false
@@ -49,13 +50,14 @@ extension RunStateMachine {
             returnedPods[node] = nil
             return
         }
-        // Keep the known pods while the watch on the cluster is down, so that pods that arrive meanwhile are later
-        // recognized as new.
+        // If the watch on the cluster is down, keep the recorded list of each node's pods unchanged. When the watch
+        // works again, that list shows which pods have arrived in the meantime.
         guard let cluster else { return }
         let pods = cluster.pods(on: node).filter(\.isEvictable)
         guard returnedPods[node] != nil else {
-            // Before this process resumed the run, replacements of evicted pods may have been scheduled back to this
-            // node. Find them by comparing the node's pods with the evictions in the journal.
+            // A pod that tolerates the cordon can be scheduled back to the same node after its eviction. This may have
+            // happened before the run was resumed. Find such pods by comparing the node's pods with the evictions in
+            // the journal.
             let staying = pods.filter { hasComeBack($0, to: node) }
             returnedPods[node] = ReturnedPods(seen: Set(pods.map(\.uid)), staying: Set(staying.map(\.uid)))
             return
@@ -70,7 +72,8 @@ extension RunStateMachine {
             && evictedPods[node, default: []].contains { $0.isReplaced(by: pod) }
     }
 
-    /// Remembers the pods that were evicted from a node, until its maintenance is verified.
+    /// Remembers the pods that were evicted from a node, so that the run can recognize replacements that come back to
+    /// that node. The record is kept until the node has passed the checks after its maintenance.
     mutating func trackEviction(_ event: RunEvent, at instant: Instant) {
         switch event {
         case .evictionAdmitted(let node, let pod, _), .deletionAdmitted(let node, let pod, _, _):

@@ -3,11 +3,12 @@ import Planning
 /// Puts a `PreferNoSchedule` taint (the steering taint) on nodes that still await maintenance. Replacement pods then
 /// prefer nodes from which they need not be evicted again.
 extension RunStateMachine {
-    /// Updates the `PreferNoSchedule` taints on nodes that await maintenance, and returns the effects to perform now.
-    /// An effect that needs the updated taints is delayed until the update is done.
+    /// Adds the actions that update Evenkeel's `PreferNoSchedule` taint to `effects`, the actions that the run wants to
+    /// perform. The taint makes the scheduler avoid nodes that await maintenance. Actions that depend on the taints are
+    /// delayed until the update is done.
     ///
-    /// The taints are set just before a wave is validated against the live cluster. They are removed before the run
-    /// ends in any way, or waits for a maintenance window.
+    /// The taints are set just before the run checks that a wave is safe to start. They are removed before the run
+    /// ends, and before it waits for a maintenance window.
     func steering(before effects: [RunEffect]) -> [RunEffect] {
         let taintEffects: [RunEffect]?
         if effects.contains(where: \.needsTaintsRemoved) || (awaitedWindowStart != nil && stopReason == nil) {
@@ -20,8 +21,8 @@ extension RunStateMachine {
         return taintEffects.map { $0 + effects.filter { !$0.needsTaintsRemoved && !$0.isProof } } ?? effects
     }
 
-    /// Puts Evenkeel's `PreferNoSchedule` taint on exactly the nodes in `wanted`. The journal is written first, so that
-    /// a resumed run knows the taints that a killed process left behind.
+    /// Puts Evenkeel's `PreferNoSchedule` taint on exactly the nodes in `wanted`. The nodes are written to the journal
+    /// before they are tainted. So if Evenkeel is killed, the resumed run knows which nodes may still have the taint.
     private func steer(to wanted: Set<String>) -> [RunEffect]? {
         if areTaintsConfirmed, taintedNodes == wanted { return nil }
         if inFlight.contains(where: \.isSteering) { return [] }
@@ -39,8 +40,9 @@ extension RunStateMachine {
 }
 
 extension RunEffect {
-    /// True if Evenkeel's `PreferNoSchedule` taints must be removed before this effect. Such an effect either ends the
-    /// run, or predicts where the scheduler would put pods.
+    /// True if Evenkeel's `PreferNoSchedule` taints must be removed from the nodes before this action. An action that
+    /// ends the run must leave no taints behind. An action that chooses a pod to move predicts the scheduler's choice,
+    /// which the taints would change.
     fileprivate var needsTaintsRemoved: Bool {
         switch self {
         case .record(.halted), .record(.finished), .record(.aborted), .conclude, .rebalance: true

@@ -80,10 +80,10 @@ extension RunStateMachine {
         return "not drained in \(DurationFormatter.text(spec.timeouts.drain))"
     }
 
-    /// Halts the run if all nodes of the wave are finished, but a workload still lacks pods after the recovery timeout.
+    /// Halts the run if all nodes of the wave are finished, but a workload has not become healthy again in time.
     ///
-    /// - Parameter rest: the current wave, possibly without its recovered nodes. The timeout is still computed from all
-    ///   nodes of the wave, because a workload may lose pods again after a node has recovered.
+    /// - Parameter rest: the current wave, possibly without the nodes whose workloads are already healthy again. Those
+    ///   nodes still count for the start of the timeout, because their workloads may lose pods again.
     private func recoveryTimeout(of rest: Wave) -> RunEffect? {
         guard rest.nodes.allSatisfy({ isFinished($0) }), let wave else { return nil }
         guard let last = wave.nodes.compactMap({ nodes[$0]?.since }).max() else { return nil }
@@ -140,13 +140,14 @@ extension RunStateMachine {
         return busy ? [wakeUp(for: wave)] : [halt]
     }
 
-    /// True if the node must stay cordoned because of a gate (a user-defined check before the uncordon). Either a gate
-    /// has failed, or the run must halt at once and the node's gates have not passed.
+    /// True if the node must stay cordoned because of a gate: a user-defined check that must pass before the uncordon.
+    /// This is the case if a gate has failed. It is also the case if the run must halt at once, and cannot wait for the
+    /// node's gates.
     func isHeldByGate(_ node: String) -> Bool {
         failedGate != nil || isHurried && awaitGates(beforeReturnOf: node) != nil
     }
 
-    /// True if an effect is in flight on the node that would conflict with an uncordon.
+    /// True if an action that would conflict with an uncordon is in progress on the node.
     func hasEffectInFlight(_ node: String) -> Bool {
         inFlight.effects(on: node).contains { if case .uncordon = $0 { false } else { true } }
     }

@@ -14,7 +14,8 @@ package struct WaitDescription: Hashable, Sendable, Codable {
 }
 
 extension RunStateMachine {
-    /// Returns what the node waits for before its next phase. Nil if it waits for its wave, or is finished.
+    /// Describes what the node's maintenance is waiting for at the moment. Nil if the node's wave has not started yet,
+    /// or if the node is finished.
     package func wait(of node: String) -> WaitDescription? {
         guard conclusion == nil, let progress = nodes[node], let cluster else { return nil }
         switch progress.phase {
@@ -52,8 +53,8 @@ extension RunStateMachine {
         }
     }
 
-    /// Returns what keeps the current wave from starting or ending, such as a NotReady node or missing pods. Nil while
-    /// its nodes are in maintenance.
+    /// Describes what keeps the current wave from starting or ending, such as a NotReady node or missing pods. Nil
+    /// while the wave's nodes are in maintenance.
     package func wait() -> WaitDescription? {
         guard conclusion == nil, let wave, let cluster else { return nil }
         if awaitedWindowStart == nil, let startBlock { return startBlock }
@@ -122,7 +123,7 @@ extension RunStateMachine {
         return wait("its last pods")
     }
 
-    /// Returns why the run does not evict the pod now.
+    /// Describes why the drain cannot evict this pod at the moment.
     private func obstacle(to pod: Pod, _ progress: NodeProgress, _ cluster: LiveCluster) -> String {
         if pod.isBatch, let end = jobDeadline(for: progress), now < end {
             return "\(pod.id) belongs to a Job, which may run for another \(DurationFormatter.text(end.since(now)))"

@@ -3,7 +3,8 @@ import Planning
 
 /// Waits for maintenance windows.
 extension RunStateMachine {
-    /// Returns the effects that wait for the maintenance window. Nil if the wave may start now.
+    /// Returns the actions with which the run waits until a maintenance window allows the wave. Nil if the wave may
+    /// start now.
     mutating func awaitWindow(for wave: Wave, _ cluster: LiveCluster) -> [RunEffect]? {
         awaitedWindowStart = nil
         if spec.startsNoWave { return haltUntilWindow(wave, "wave \(wave.number) does not start now") }
@@ -23,8 +24,8 @@ extension RunStateMachine {
         return (pauseReason == reason ? [] : [.record(.nodeStartsPaused(reason: reason))]) + [.wake(at: start)]
     }
 
-    /// Halts an unattended run until the next maintenance window: the process ends instead of sleeping. Nodes in
-    /// maintenance are finished first.
+    /// Halts an automatically started run until the next maintenance window: the process ends instead of sleeping.
+    /// Nodes that are already in maintenance are finished first.
     private func haltUntilWindow(_ wave: Wave, _ reason: String) -> [RunEffect] {
         let isFinishing = wave.nodes.contains { node in
             (nodes[node]?.needsUncordon == true || nodes[node]?.phase == .admitted) && !isFinished(node)
@@ -32,11 +33,11 @@ extension RunStateMachine {
         return isFinishing || !hasOnlyCancellableEffects ? [] : [.record(.halted(reason: reason, code: .awaitsWindow))]
     }
 
-    /// After a canary (test) wave, the cluster is watched until `end`. Halts an unattended run if the cluster is
-    /// healthy and the maintenance window closes before `end`. The process that resumes the run checks the canary nodes
-    /// again.
+    /// After a canary wave (a small test wave), the run watches the cluster for problems until `end`. If the
+    /// maintenance window closes earlier and the cluster is healthy, this method halts an automatically started run.
+    /// When the run is resumed, it checks the nodes of the canary wave again.
     ///
-    /// - Returns: nil if the run may wait until `end`.
+    /// - Returns: nil if the run may keep watching until `end`.
     func haltInSoak(until end: Instant, _ wave: Wave, _ cluster: LiveCluster) -> [RunEffect]? {
         guard spec.isUnattended, now < end, canaryProblem(in: cluster) == nil else { return nil }
         let endsInWindow = spec.windows.isAlwaysOpen || spec.windows.closing(after: now).map { end < $0 } == true
@@ -46,8 +47,8 @@ extension RunStateMachine {
 
     private var hasOnlyCancellableEffects: Bool { !inFlight.contains { !$0.isCancellable } }
 
-    /// True if the run only waits for a maintenance window that opens more than `time` after `instant`. The run must
-    /// also have no cordons or taints in the cluster.
+    /// True if the run has nothing to do for longer than `time`, counted from `instant`. That is the case if the run
+    /// only waits for a later maintenance window, and has no cordons or taints on any node.
     package func isIdle(at instant: Instant, for time: Duration) -> Bool {
         guard let awaitedWindowStart, instant + time < awaitedWindowStart, stopReason == nil, conclusion == nil else {
             return false
@@ -60,8 +61,9 @@ extension RunStateMachine {
         let pods = wave.nodes.flatMap { cluster.pods(on: $0) }
         let maintenanceTimes = wave.nodes.map { spec.expected.maintenanceByNode[$0] ?? spec.expected.maintenance }
         var time = (maintenanceTimes.max() ?? spec.expected.maintenance) + spec.expected.round * max(1, wave.rounds)
-        // The time for a round of evictions already includes 30 seconds of termination grace period, so add only the
-        // rest. Cap the grace period at the drain timeout, because no drain waits longer.
+        // Add time for the longest termination grace period of the wave's pods. The estimate for the evictions above
+        // already includes 30 seconds of grace period, so add only the rest. Cap the grace period at the drain timeout,
+        // because no drain waits longer.
         let grace = min(.seconds(pods.lazy.map(\.gracePeriod).max() ?? 0), spec.timeouts.drain)
         time += max(.zero, grace - .seconds(30))
         if case .wait(let limit) = spec.jobs, pods.contains(where: \.isBatch) { time += limit }
@@ -79,8 +81,8 @@ extension RunStateMachine {
         spec.onWindowClose == .pause && !spec.windows.isAlwaysOpen && spec.windows.closing(after: now) == nil
     }
 
-    /// Pauses the wave until the next maintenance window. Nodes that no step has changed, and finished nodes, are
-    /// uncordoned. The other nodes stop after their current step.
+    /// Pauses the wave until the next maintenance window. Uncordons the nodes that are finished, and the nodes that no
+    /// playbook step has changed. The other nodes stop after their current step.
     func pause(_ wave: Wave, _ cluster: LiveCluster) -> [RunEffect] {
         var context: WaveContext? = WaveContext(cluster)
         let effects = wave.nodes.flatMap { nextEffects(for: $0, in: .pause, &context) }

@@ -1,10 +1,11 @@
 package import ClusterModel
 package import Planning
 
-/// The state machine of a run. It receives events and changes of the cluster, and returns the effects to perform next.
+/// The state machine of a run. It receives events and changes of the cluster. It returns the next actions to perform
+/// (`RunEffect`s), such as cordons and evictions.
 ///
-/// The state machine does no I/O and has no clock. Replaying the journal's events through `apply` restores its durable
-/// state. The live cluster is never stored, so a crashed run resumes from its journal and a new snapshot.
+/// The state machine does no I/O and has no clock. Replaying the journal's events through `apply` restores its state.
+/// The journal does not contain the cluster's state, so a resumed run also needs a new snapshot of the cluster.
 package struct RunStateMachine: Sendable {
     package internal(set) var spec: RunSpec
     package internal(set) var nodes: [String: NodeProgress]
@@ -32,9 +33,10 @@ package struct RunStateMachine: Sendable {
     /// The reason why the run is stopping. While it is set, no further node starts its maintenance. Restored from the
     /// journal.
     package internal(set) var stopReason: String?
-    /// True if the cause in `stopping` is a request to stop, and no failure.
+    /// True if the run is stopping because a stop was requested, and not because something failed.
     package internal(set) var stopsOnRequest = false
-    /// True if nodes in maintenance stop after their current step. Restored from the journal.
+    /// True if the run was asked to stop sooner. Nodes in maintenance then finish only their current step, not the
+    /// whole playbook. Restored from the journal.
     package internal(set) var isHurried = false
     /// True if the run is being aborted. Restored from the journal.
     package internal(set) var isAborting = false
@@ -42,7 +44,8 @@ package struct RunStateMachine: Sendable {
     /// The name of the gate (a user-defined check) whose failure stopped the run, with the reason. Restored from the
     /// journal.
     package internal(set) var failedGate: String?
-    /// The time of the last event about a node in the unfinished wave. Restored from the journal.
+    /// The time of the last event about a node of the current wave, such as a cordon or an eviction. Restored from the
+    /// journal.
     var lastNodeEventAt: Instant?
     /// The last reported reason why the current wave has to wait. Restored from the journal.
     package internal(set) var pauseReason: String?
@@ -58,56 +61,62 @@ package struct RunStateMachine: Sendable {
     /// The start of the maintenance window that the current wave waits for; nil if it waits for none. Not restored from
     /// the journal.
     var awaitedWindowStart: Instant?
-    /// The time since which the current wave has waited to pass its validation against the live cluster, or for
-    /// workloads to become healthy. Not restored from the journal.
+    /// The time when the run began its current wait. It waits either until the wave is safe to start on the live
+    /// cluster, or until workloads are healthy again. Not restored from the journal.
     var waitingSince: Instant?
-    /// How often the remaining waves were reordered or replanned since a wave last started. A resume resets the count.
+    /// How often the run has reordered or replanned its remaining waves since it last started a wave. Resuming the run
+    /// resets the count.
     var postponements = 0
-    /// The earliest time to validate the wave against the live cluster again, after a failed validation. Not restored
+    /// After a check on the live cluster has found the wave unsafe: the earliest time to repeat the check. Not restored
     /// from the journal.
     var proofDue = Instant(milliseconds: 0)
-    /// The time at which the last validation against the live cluster was requested. `proofCooldownEnd` is the earliest
-    /// time for the next validation. Neither is restored from the journal.
+    /// The time when the run last asked for a check on the live cluster that nodes are safe to drain.
+    /// `proofCooldownEnd` is the earliest time for the next such check. Neither is restored from the journal.
     var proofRequestedAt = Instant(milliseconds: 0)
     var proofCooldownEnd = Instant(milliseconds: 0)
-    /// The earliest time for the next attempt to start a node before its own wave. `earlyStartDelay` is the delay after
-    /// a failed attempt. Neither is restored from the journal.
+    /// The earliest time to check again whether a node can start its maintenance before its planned wave.
+    /// `earlyStartDelay` is the pause after a check that found no such node. Neither is restored from the journal.
     var earlyStartDue = Instant(milliseconds: 0)
     var earlyStartDelay = RunStateMachine.minEarlyStartDelay
-    /// After a search has found no node that can start before its own wave, the next search waits until this time. A
-    /// change in the cluster or in the run ends the wait. Not restored from the journal.
+    /// The run searches for nodes that can start their maintenance before their planned wave. After a search without
+    /// result, the run does not search again until this time, unless the cluster or the run changes. Not restored from
+    /// the journal.
     var idleUntil = Instant(milliseconds: 0)
-    /// For each node: the disruption limit, such as a PDB, that last kept the node from starting before its own wave.
-    /// Not restored from the journal.
+    /// For each node: the disruption limit, such as a PDB, that last kept the node from being drained before its
+    /// planned wave. Not restored from the journal.
     var blockingLimits: [String: BudgetPrecheck.BlockingDisruptionLimit] = [:]
-    /// The earliest time to check again whether nodes have recovered. Not restored from the journal.
+    /// The earliest time to check again whether the workloads of uncordoned nodes are healthy again. Not restored from
+    /// the journal.
     var recoveryDue = Instant(milliseconds: 0)
     /// For each node: the workloads that must become healthy again before the node counts as recovered. At first these
     /// are all workloads that had pods on the node when it was cordoned. Not restored from the journal.
     var workloadsToRecover: [String: Set<WorkloadID>] = [:]
-    /// The time since which each workload has lacked pods. Updated before each attempt to start a node before its own
-    /// wave. Not restored from the journal.
+    /// The time since which each workload has had too few healthy pods. Updated whenever the run tries to start a
+    /// node's maintenance before its planned wave. Not restored from the journal.
     var shortfallSince: [WorkloadID: Instant] = [:]
-    /// The time since which an unschedulable pod has blocked the drains of all cordoned nodes. `deadlockUncordons`
-    /// counts how often a node was uncordoned to make room for such a pod. Neither is restored from the journal.
+    /// The time since which all drains have been stuck, because PDBs wait for a pod that fits on no schedulable node.
+    /// `deadlockUncordons` counts how often the run has uncordoned a node to make room for such a pod. Neither is
+    /// restored from the journal.
     var blockedSince: Instant?
     var deadlockUncordons = 0
     /// The estimated replica counts of workloads whose controller objects Evenkeel does not read, such as a CloneSet.
     /// Not restored from the journal.
     var replicas = LastKnownReplicas()
-    /// The cached node counts. Nil if they have to be computed again.
+    /// A cache of how many of the run's nodes are unavailable or finished. Nil if the counts have to be computed again.
     private var cachedCounts: NodeProgressCounts?
-    /// The pods that were scheduled to cordoned nodes, by node. Rebuilt from the live cluster and `evictedPods` after a
-    /// resume.
+    /// For each cordoned node: the pods that the scheduler has put on it because they tolerate the cordon. After a
+    /// resume, the entries are rebuilt from the live cluster and `evictedPods`.
     var returnedPods: [String: ReturnedPods] = [:]
     /// The time since which each maintained node has been NotReady. Not restored from the journal.
     var notReadySince: [String: Instant] = [:]
     /// Tracks the maintained nodes that have not started a pod yet. Partly restored from the journal.
     var podChecks = PodStartTracker()
-    /// The run's nodes that the watch has shown as cordoned since the run cordoned them. Not restored from the journal.
+    /// The nodes that this run has cordoned, and for which the watch on the cluster has confirmed the cordon. Not
+    /// restored from the journal.
     var confirmedCordons: Set<String> = []
-    /// The nodes that the run had cordoned before it was resumed or aborted. The next snapshot must show whether they
-    /// still have this run's cordon; the set is then cleared. Derived from the journal.
+    /// The nodes that the run had cordoned before it was resumed or aborted. A user may have changed these cordons in
+    /// the meantime. So the run checks them in the next snapshot of the cluster, and then clears this set. Derived from
+    /// the journal.
     var uncheckedCordons: Set<String> = []
     /// The nodes that are about to be skipped, each with the reason. Either a user or another tool has changed the
     /// node's cordon, or a user has asked to skip the node. Only the skip requests of users are restored from the
@@ -135,16 +144,16 @@ package struct RunStateMachine: Sendable {
     package enum Input: Sendable {
         /// An event that has been written to the journal.
         case recorded(RunEvent)
-        /// The wave has failed its validation against the live cluster, for this reason. It is not safe to start at the
-        /// moment.
+        /// A check on the live cluster has found that the wave is not safe to start at the moment. `reason` says why.
         case unproven(wave: Int, reason: String? = nil)
-        /// None of the checked nodes of later waves can safely start before its own wave at the moment.
+        /// The run has checked whether nodes of later waves can be drained now, ahead of the plan. At the moment, this
+        /// is not safe for any of the checked nodes.
         case noEarlyStart
         /// The next playbook step starts on the node. From now on, the step may be half done.
         case stepStarted(node: String)
         /// The probe pod, which tests that the node can start pods, has not started yet, for this reason.
         case probeWaits(node: String, reason: String)
-        /// The effect was abandoned without an outcome.
+        /// This action was given up before it finished, so no result will arrive for it.
         case dropped(RunEffect)
         case observed(Cluster)
         /// The cluster has changed since the last input.
@@ -160,11 +169,13 @@ package struct RunStateMachine: Sendable {
         return decide()
     }
 
-    /// Delays the next validation against the live cluster by four times the duration of the last one. On a large
-    /// cluster a validation takes seconds, and Evenkeel must not use the CPU all the time.
+    /// Starts a pause before the next check on the live cluster that nodes are safe to drain. The pause is four times
+    /// as long as the last check took. On a large cluster a check takes seconds, and without a pause Evenkeel would use
+    /// the CPU all the time.
     mutating func startProofCooldown() { proofCooldownEnd = now + now.since(proofRequestedAt) * 4 }
 
-    /// Applies an input, but does not compute the next effects. Use this method when more inputs follow at once.
+    /// Updates the state for an input, but does not compute the next actions. Use this method if more inputs are
+    /// already waiting.
     package mutating func receive(_ input: Input, at instant: Instant) {
         now = max(now, instant)
         switch input {
@@ -216,17 +227,18 @@ package struct RunStateMachine: Sendable {
     /// so it may be ahead of the wall clock.
     var wallTime: Instant { now + (.zero - spec.windows.clockOffset) }
 
-    /// The next time at which a Ready pod begins to count as available. Converted to the run's internal clock, which
-    /// may be ahead of the wall clock.
+    /// The next time at which a Ready pod has been Ready for its `minReadySeconds`, and so becomes available. The time
+    /// is converted to the run's internal clock, which may be ahead of the wall clock.
     var nextAvailability: Instant? { cluster?.nextAvailability.map { $0 + spec.windows.clockOffset } }
 
     /// The current wave. Nil when all waves are done.
     package var wave: Wave? { waveIndex < spec.waves.count ? spec.waves[waveIndex] : nil }
 
-    /// The numbers of the current wave and of the last wave. When all waves are done, both are the last number.
+    /// The numbers of the current wave and of the last wave. When all waves are done, both are the number of the last
+    /// wave.
     ///
-    /// The numbers can have gaps. A wave is removed if all its nodes have started with earlier waves, and the other
-    /// waves keep their numbers.
+    /// Wave numbers can have gaps. If all nodes of a wave were maintained ahead of the plan, that wave is removed. The
+    /// other waves keep their numbers.
     package var waveNumbers: (present: Int, last: Int) {
         let last = spec.waves.last?.number ?? 0
         return (wave?.number ?? last, last)
@@ -249,7 +261,8 @@ package struct RunStateMachine: Sendable {
         idleUntil = now
     }
 
-    /// The current wave, reduced to the nodes that still must be validated against the live cluster.
+    /// The current wave, with only those nodes for which Evenkeel must still check on the live cluster that a drain is
+    /// safe.
     package var waveToProve: Wave? {
         guard var wave else { return nil }
         wave.nodes = wave.nodes.filter { nodes[$0]?.phase == .pending || nodes[$0]?.needsProof == true }
@@ -269,7 +282,7 @@ package struct RunStateMachine: Sendable {
 /// A summary of all nodes of a run. It is cached until a node makes progress, so that a decision in a large run does
 /// not scan all nodes.
 package struct NodeProgressCounts: Sendable {
-    /// The nodes of the current wave that have not recovered yet.
+    /// The nodes of the current wave, except those that are maintained and whose workloads are healthy again.
     package var unrecovered: [String]
     /// The number of nodes that are cordoned, or about to be.
     package var unavailable: Int

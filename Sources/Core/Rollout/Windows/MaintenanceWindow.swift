@@ -53,8 +53,8 @@ package struct MaintenanceWindow: Hashable, Sendable {
 /// All maintenance windows of a cluster. Without any window, maintenance is always allowed.
 package struct MaintenanceWindowSchedule: Hashable, Sendable {
     package var windows: [MaintenanceWindow]
-    /// The offset of the run's internal clock, which may be ahead of the wall clock. All times that this type takes and
-    /// returns include this offset.
+    /// How far the run's internal clock is ahead of the wall clock, for example after the computer's clock was set
+    /// back. All times that this type takes and returns are on the run's clock.
     var clockOffset = Duration.zero
 
     package init(_ windows: [MaintenanceWindow] = []) {
@@ -86,10 +86,10 @@ package struct MaintenanceWindowSchedule: Hashable, Sendable {
         return openings(around: now).first { $0.start > now }.map { $0.start + clockOffset }
     }
 
-    /// Formats the day of `instant` as `2027-01-02`, in the time zone of the first window.
+    /// Formats the day of `instant` as `2027-01-02`, in the time zone of the first maintenance window.
     package func day(of instant: Instant) -> String { zone.day(at: instant + (.zero - clockOffset)) }
 
-    /// Formats `instant` in the time zone of the first window.
+    /// Formats `instant` in the time zone of the first maintenance window.
     package func text(_ instant: Instant) -> String { zone.text(instant + (.zero - clockOffset)) }
 
     private var zone: TimeZoneTable { windows.first?.zone ?? .utc }

@@ -13,9 +13,11 @@ package struct MaintenanceWindowCalendar: Hashable, Sendable {
     /// The number of the first wave that fits into no window of the next two weeks. Nil if all waves fit.
     package private(set) var firstOversizedWave: Int?
 
+    /// Assigns each wave to a maintenance window in which it can finish.
+    ///
     /// - Parameters:
-    ///   - waves: for each wave, its maximum duration, and the time (`soak`) for which the cluster is watched before
-    ///     the next wave.
+    ///   - waves: for each wave, its maximum duration (`time`). `soak` is how long the run watches the cluster after
+    ///     that wave, before the next wave starts.
     ///   - now: the start of the run.
     package init(
         _ schedule: MaintenanceWindowSchedule,

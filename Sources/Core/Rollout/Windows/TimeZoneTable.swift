@@ -53,8 +53,9 @@ package struct TimeZoneTable: Hashable, Sendable {
     /// the hour that it repeats.
     private func moments(ofLocal local: Int64) -> [Instant] {
         let rough = Instant(milliseconds: local * 1000)
-        // Every UTC offset is less than a day. So if the zone's offset does not change within a day of this time, only
-        // one offset can apply. That is the case on all but a few days of the year.
+        // Fast path: if the zone's UTC offset does not change within a day of this time, the local time has exactly one
+        // instant. A margin of one day is enough, because every UTC offset is less than a day. This path is taken on
+        // all but a few days of the year.
         guard shifts.contains(where: { abs($0.from.milliseconds - rough.milliseconds) < 86_400_000 }) else {
             return [Instant(milliseconds: (local - offset(at: rough)) * 1000)]
         }
@@ -62,8 +63,8 @@ package struct TimeZoneTable: Hashable, Sendable {
             .filter { self.local(at: $0) == local }.sorted()
     }
 
-    /// Returns the instant after which the local time never again falls below `local`. If daylight saving repeats that
-    /// local time, this is its second occurrence.
+    /// Converts a local time to an instant. If daylight saving repeats that local time, returns its second occurrence.
+    /// So after the returned instant, the local time is never earlier than `local` again.
     func lastInstant(atLocal local: Int64) -> Instant {
         moments(ofLocal: local).last ?? leap(over: local)
     }

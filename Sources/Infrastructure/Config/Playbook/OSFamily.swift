@@ -13,6 +13,8 @@ package enum OSFamily: String, CaseIterable, Codable, Sendable {
         (.rhel, ["red hat", "centos", "rocky", "almalinux", "fedora", "oracle linux", "amazon linux"]),
     ]
 
+    /// Determines the family from the name of an operating system.
+    ///
     /// - Parameter system: `PRETTY_NAME` of os-release(5).
     /// - Returns: nil for an unknown operating system.
     package init?(system: String) {

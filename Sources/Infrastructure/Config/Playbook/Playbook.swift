@@ -12,8 +12,8 @@ package struct Playbook: Codable, Hashable, Sendable {
     package var rebootTimeout: Duration
     /// The only nodes that the playbook may run on. Nil allows all nodes.
     package var nodes: [PlaybookNodeName]?
-    /// True if the playbook needs every version of an upgrade with its patch number: `1.36.2`, not `1.36`. This
-    /// includes intermediate versions.
+    /// True if the playbook needs the target version of an upgrade with its patch number: `1.36.2`, not `1.36`. In an
+    /// upgrade through several minor versions, this applies to each of them.
     package var needsPatch: Bool
     /// The path of the playbook's file, as the user wrote it.
     package var file: String
@@ -68,7 +68,8 @@ package struct Playbook: Codable, Hashable, Sendable {
         nodes.map { $0.contains { $0.name == name } } ?? true
     }
 
-    /// Returns a diagnostic, with its line, for each entry of `nodes` that is not in the cluster.
+    /// Returns a diagnostic for each node that the playbook lists under `nodes`, but that is not in the cluster. The
+    /// diagnostic has the line of that entry.
     package func unknownNodes(in names: some Sequence<String>) -> [YAMLDiagnostic] {
         let known = Set(names)
         let named = nodes ?? []
@@ -123,13 +124,15 @@ package struct PlaybookNodeName: Codable, Hashable, Sendable {
 }
 
 extension Playbook {
-    /// The scripts that `plan` may run on a node: `needed`, the preflight checks, and the included functions.
+    /// The scripts that `evenkeel plan` may run on a node. These are the `needed` script, which says whether the node
+    /// needs maintenance, the preflight checks, and the included shell functions.
     package var planningScripts: [String] {
         let own = [needed].compactMap(\.self) + stages.flatMap(\.preflight).compactMap(\.run)
         return own.isEmpty ? [] : own + functions.map(\.text)
     }
 
-    /// Each step once, in the order of the file.
+    /// All steps of the playbook, in the order of the file. A step that the playbook repeats for several node roles is
+    /// listed only once.
     package var distinctSteps: [PlaybookStep] {
         stages.flatMap { $0.preflight + $0.prepare + $0.steps }.reduce(into: []) {
             if !$0.contains($1) { $0.append($1) }

@@ -81,8 +81,8 @@ extension Playbook {
         return values
     }
 
-    /// Returns the input values. If an input gives the start of an upload's local path and its value is relative, the
-    /// value is made absolute.
+    /// Returns the values of the playbook's inputs, with relative file paths made absolute. An input counts as a path
+    /// if the local path of an upload starts with it, such as `DIR` in `${DIR}/kubelet`.
     package func resolvingUploadPaths(_ provided: [String: String], _ absolute: (String) -> String) -> [String: String]
     {
         let uploads = stages.flatMap { $0.prepare + $0.steps }.flatMap(\.uploads)

@@ -6,6 +6,8 @@ package enum PlaybookNodeRole: String, CaseIterable, Codable, Hashable, Sendable
     case controlPlane
     case worker
 
+    /// Determines the role of a node.
+    ///
     /// - Parameters:
     ///   - first: the control-plane node that is maintained first.
     ///   - isServer: whether the node runs an API server.

@@ -147,7 +147,7 @@ struct PlaybookReader {
         let roles = stage.required("roles").flatMap(roles)
         let preflight = stage["preflight"].flatMap(reader.preflight) ?? []
         let prepare = stage["prepare"].flatMap(reader.preparations) ?? []
-        // `steps` is optional in a stage that has `preflight` or `prepare`.
+        // A stage (the steps for a set of node roles) may omit the key `steps` if it has `preflight` or `prepare`.
         let steps =
             stage.has("prepare") || stage.has("preflight")
             ? stage["steps"].map(reader.steps) ?? [] : stage.required("steps").flatMap(reader.steps)
@@ -174,7 +174,8 @@ struct PlaybookReader {
         return roles
     }
 
-    /// Reports duplicate step names. The journal and the output identify a node's steps by name.
+    /// Reports steps that have the same name. Names must be unique, because the journal and Evenkeel's output identify
+    /// a node's steps by name.
     private static func reportRepeatedNames(_ stages: [LocatedStepsForRoles]) {
         var seen: [PlaybookNodeRole: Set<String>] = [:]
         for (stage, nodes) in stages {

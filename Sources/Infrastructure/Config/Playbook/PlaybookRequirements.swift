@@ -1,7 +1,7 @@
-/// The kinds of plans, distributions, operating systems and programs that a playbook requires. An empty list allows
-/// everything.
+/// Where a playbook may be used: the kinds of plans, Kubernetes distributions and operating systems that it supports.
+/// Also lists the programs that it needs on a node. An empty list sets no restriction.
 package struct PlaybookRequirements: Codable, Hashable, Sendable {
-    /// The kind of plan.
+    /// A kind of plan that a playbook can declare support for.
     package enum SupportedPlanKind: String, CaseIterable, Codable, Sendable {
         case upgrade, maintenance, replace
     }
@@ -36,7 +36,8 @@ package struct PlaybookRequirements: Codable, Hashable, Sendable {
 }
 
 extension PlaybookRequirements {
-    /// Reads `requires`. Each key that is present replaces the list from an included playbook.
+    /// Reads the playbook's `requires` section. Each list in this section replaces the same list from an included
+    /// playbook.
     mutating func read(_ node: YAMLValueWithLocation) {
         guard let keys = node.mapping(keys: PlaybookYAMLSection.requires.keys) else { return }
         if let node = keys["purpose"] { purposes = node.oneOrMore.compactMap { $0.choice(SupportedPlanKind.self) } }

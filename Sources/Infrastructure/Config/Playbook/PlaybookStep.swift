@@ -7,7 +7,8 @@ package struct PlaybookStep: Codable, Hashable, Sendable {
     /// Files to put on the node before `run`.
     package var uploads: [PlaybookUpload]
     package var run: String?
-    /// Must exit with 0 after `run` and `reboot`, or the step has failed.
+    /// A script that checks the step's result, after the `run` script and the reboot. If it does not exit with 0, the
+    /// step has failed.
     package var verify: String?
     /// Reboot the node after `run`, and wait until it is back with a new boot id.
     package var reboot: Bool
@@ -17,7 +18,7 @@ package struct PlaybookStep: Codable, Hashable, Sendable {
     package var timeout: Duration
     /// How often the whole step is tried again after a failure.
     package var retries: Int
-    /// If true, the scripts run as root, by the method that `ssh.become` sets.
+    /// If true, the step's scripts run as root. The setting `ssh.become` says how, for example with sudo.
     package var become: Bool
 
     package static let defaultTimeout: Duration = .seconds(300)
@@ -47,7 +48,7 @@ package struct PlaybookStep: Codable, Hashable, Sendable {
         self.become = become
     }
 
-    /// The scripts that are set, in the order in which they run.
+    /// The scripts that this step defines, in the order in which they run.
     package var scripts: [(kind: ScriptKind, text: String)] {
         let all: [(ScriptKind, String?)] = [(.check, check), (.run, run), (.verify, verify), (.undo, undo)]
         return all.compactMap { kind, text in text.map { (kind, $0) } }

@@ -6,7 +6,9 @@ final class PlaybookStepReader {
     /// playbooks.
     private(set) var includedPlaybooks: [Playbook] = []
 
-    /// - Parameter inputs: the inputs that the playbook declares.
+    /// Creates a parser for the steps of one playbook.
+    ///
+    /// - Parameter inputs: the parameters that the playbook declares. The paths of uploads may use them as variables.
     init(inputs: [PlaybookInput], includes: PlaybookIncludeResolver) {
         self.includes = includes
         uploads = PlaybookUploadReader(variables: PlaybookEnvironment.names + inputs.map(\.name))

@@ -13,7 +13,8 @@ package struct PlaybookSummary: Encodable, Sendable {
         var to: String
         var sha256: String?
         var mode: String
-        /// True if `file` and `to` are folders. Otherwise nil.
+        /// True if the upload copies a whole folder, so that its source (`file`) and destination (`to`) are folders.
+        /// Otherwise nil.
         var isFolder: Bool?
     }
 
@@ -51,7 +52,9 @@ package struct PlaybookSummary: Encodable, Sendable {
     var rebootTimeout: String
     var roles: [RoleSteps]
 
-    /// - Parameter roles: the node roles whose steps are included.
+    /// Creates the printable summary of a playbook.
+    ///
+    /// - Parameter roles: the node roles, such as worker, whose steps the summary shows.
     package init(_ playbook: Playbook, roles wanted: [PlaybookNodeRole]) {
         name = playbook.name
         description = playbook.description
@@ -130,8 +133,9 @@ extension PlaybookSummary {
         return lines.joined(separator: "\n")
     }
 
-    /// Prints each distinct list of steps once, with all node roles that use the list. If the section has a title but
-    /// no steps, nothing is printed.
+    /// Formats one section of the playbook, such as its preparation steps. If several node roles have the same steps,
+    /// the steps appear once, with the names of all these roles. Returns no lines for a section that has a title but no
+    /// steps.
     private func section(_ title: String?, _ steps: KeyPath<RoleSteps, [Step]>, _ withScripts: Bool) -> [String] {
         if title != nil, roles.allSatisfy({ $0[keyPath: steps].isEmpty }) { return [] }
         var lines = title.map { ["", "\($0):"] } ?? []
@@ -182,7 +186,8 @@ extension PlaybookSummary.Step {
         return lines
     }
 
-    /// The step's parts in the order in which they run, followed by its timeout, retries and use of root.
+    /// Short labels that describe the step. They name its parts, such as check, upload and reboot, in the order in
+    /// which they run. The timeout, the retries and the use of root follow.
     private var traits: [String] {
         let parts: [(String, Bool)] = [
             ("check", check != nil), ("upload", !upload.isEmpty), ("run", run != nil), ("reboot", reboot),

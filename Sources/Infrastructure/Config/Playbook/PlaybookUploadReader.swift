@@ -1,6 +1,6 @@
 /// Parses the `upload` key of a step.
 struct PlaybookUploadReader {
-    /// The variables that a path may use.
+    /// The names of the variables that the path of an upload may contain as `${NAME}`.
     let variables: [String]
 
     /// Parses one upload, or a list of uploads.

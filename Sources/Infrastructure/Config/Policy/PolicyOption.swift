@@ -2,11 +2,11 @@
 ///
 /// The settings parser, the command line, the help and the shell completion are all generated from ``table``.
 package struct PolicyOption: Sendable {
-    /// A command that accepts a flag.
+    /// An Evenkeel subcommand that accepts the flag of a policy option.
     package enum SupportedCommand: Sendable {
         case plan
         case drain
-        /// `run` and `resume`.
+        /// The subcommands `evenkeel run` and `evenkeel resume`.
         case run
     }
 
@@ -36,16 +36,20 @@ package struct PolicyOption: Sendable {
     package let key: String
     package let flag: Flag?
     package let form: FlagSyntax
-    /// Reads the key's value into the policy. An invalid value is reported at its YAML position and changes nothing.
+    /// Reads the option's value from the YAML settings, and stores it in the policy. An invalid value is reported with
+    /// its line and column, and the policy stays unchanged.
     let read: @Sendable (YAMLValueWithLocation, inout PolicySettings) -> Void
-    /// Applies the flag's values in order. A toggle passes `true` or `false`. Throws `InvalidOptionValueError`.
+    /// Applies the values from the command line to the policy, in order. For an on/off flag, the value is `true` or
+    /// `false`. Throws `InvalidOptionValueError`.
     package let applyFlag: @Sendable (_ typed: [String], inout PolicySettings) throws -> Void
-    /// The orchestrators (such as Kubernetes or Docker Swarm) that support this option with the value that it has in
-    /// the given policy. Nil if all orchestrators support that value.
+    /// Returns the orchestrators, such as Kubernetes or Docker Swarm, on which this option works as it is set in the
+    /// given policy. Nil if it works on all of them, for example because the option is turned off.
     package let supportedOrchestrators: @Sendable (PolicySettings) -> SupportedOrchestrators?
 
-    /// - Parameter only: set if only some orchestrators support the option. `systems` lists them. `unless` is the value
-    ///   that turns the option off, which every orchestrator accepts.
+    /// Creates an option that stores the value of the YAML key `key` in `property`.
+    ///
+    /// - Parameter only: set if only some orchestrators, such as Kubernetes, support the option. `systems` lists them.
+    ///   `unless` is the value that turns the option off, which every orchestrator accepts.
     init<Value: Equatable & Sendable>(
         _ key: String,
         _ property: any WritableKeyPath<PolicySettings, Value> & Sendable,
@@ -66,11 +70,11 @@ package struct PolicyOption: Sendable {
 }
 
 extension PolicySettings {
-    /// Reads the `policy` section, and keeps the defaults for missing keys. Rejects options that have no effect on the
-    /// cluster's orchestrator.
+    /// Reads the `policy` section, and keeps the defaults for missing keys. Rejects options that have no effect on this
+    /// kind of cluster.
     ///
-    /// - Parameter others: the orchestrators other than Kubernetes that the settings configure, such as Docker Swarm.
-    ///   Empty for a Kubernetes cluster.
+    /// - Parameter others: the kind of cluster that the settings describe, such as Docker Swarm or ECS. Empty for
+    ///   Kubernetes.
     init(_ keys: YAMLMapping, on others: Set<NonKubernetesOrchestrator>) {
         self.init()
         for option in PolicyOption.table {

@@ -17,7 +17,7 @@ package struct PolicySettings: Hashable, Sendable {
         }
     }
 
-    /// How many nodes of a pool may be out of service at once.
+    /// A group of nodes, chosen by a label selector, and how many of them may be out of service at once.
     package struct NodePoolLimit: Hashable, Sendable {
         package var selector: LabelSelector
         package var maxOut: CountOrPercent
@@ -28,7 +28,8 @@ package struct PolicySettings: Hashable, Sendable {
         }
     }
 
-    /// A small first wave of workers, and how long it is observed before the other waves start.
+    /// A small first wave of worker nodes that tests the playbook. Also says how long the run watches the cluster after
+    /// this wave, before the other waves start.
     package struct Canary: Hashable, Sendable {
         package var nodes: Int
         package var soak: Duration
@@ -59,13 +60,15 @@ package struct PolicySettings: Hashable, Sendable {
         }
     }
 
-    /// The user's decision to accept one blocking finding until a date. The name of the finding's rule is validated
-    /// later, by the planner.
+    /// The user's decision to accept a finding that would otherwise block the plan, such as a PDB that allows no
+    /// eviction. The decision has an expiry date. The planner, not the settings parser, checks that the named kind of
+    /// finding exists.
     package struct Waiver: Hashable, Sendable {
         package var rule: String
-        /// A node's name, or the `NAMESPACE/NAME` of a pod or PDB.
+        /// The object that the accepted finding is about: a node's name, or the `NAMESPACE/NAME` of a pod or PDB.
         package var subject: String
-        /// The expiry: a date, which includes that whole day, or an RFC 3339 time.
+        /// When the user's acceptance of the finding expires. Either a date, which includes that whole day, or an RFC
+        /// 3339 time.
         package var until: String
         package var reason: String
         /// The line in the settings file, starting at 1.
@@ -91,14 +94,15 @@ package struct PolicySettings: Hashable, Sendable {
     package var jobs = JobHandling.evict
     /// The names of nodes to skip.
     package var skip: [String] = []
-    /// If true, nodes that wait for maintenance are tainted, so that the scheduler prefers other nodes.
+    /// If true, nodes that still await maintenance get a `PreferNoSchedule` taint, so that evicted pods move to other
+    /// nodes.
     package var steering = true
     /// If true, pods are moved from full nodes to emptier ones after the last node is maintained.
     package var rebalance = false
     /// If true, the replacement of a single-replica pod starts before the old pod stops, where that is safe.
     package var startFirst = false
-    /// If true, the target node pulls a pod's images before the pod is evicted. This applies to workloads that are down
-    /// while their pod moves, and shortens the downtime.
+    /// If true, a pod's images are pulled on the node to which the pod will move, before the pod is evicted. This
+    /// shortens the downtime of workloads that are unavailable while their pod moves.
     package var pullImages = true
     package var waivers: [Waiver] = []
     /// Once the maintenance of this many nodes has failed, the run starts no further node.
@@ -106,7 +110,8 @@ package struct PolicySettings: Hashable, Sendable {
     package var onFailure = NodeFailureAction.hold
     package var onDrift = ClusterDriftAction.replan
     package var pace = NextWaveStartMode.eager
-    /// How many extra nodes may be drained in advance, while `maxOut` nodes are already in maintenance. Nil for none.
+    /// How many extra nodes may be drained while the maximum number of nodes (`maxOut`) is already in maintenance. The
+    /// extra nodes are then ready when their turn comes. Nil for none.
     package var drainAhead: CountOrPercent?
     /// The maximum number of concurrent evictions on all nodes together. Nil sets no limit.
     package var podsAtOnce: Int?
@@ -137,7 +142,7 @@ package struct PolicySettings: Hashable, Sendable {
         case undo
     }
 
-    /// The action of a run if the cluster has changed since the plan was made.
+    /// What a run does if the cluster has changed since the plan was made.
     package enum ClusterDriftAction: String, CaseIterable, Hashable, Sendable {
         case replan
         case halt

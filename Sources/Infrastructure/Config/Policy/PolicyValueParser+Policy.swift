@@ -45,7 +45,8 @@ extension PolicyValueParser<PolicySettings.DefaultDisruptionBudget> {
 }
 
 extension PolicyValueParser<[PolicySettings.NodePoolLimit]> {
-    /// A pool from the command line replaces the pool with the same selector in the settings.
+    /// Parses the limits for node pools: how many nodes with a certain label may be out of service at once. A limit
+    /// from the command line replaces the limit with the same label selector in the settings file.
     static let pools = Self(
         form: .values,
         read: { $0.items(of: "pools with `label` and `maxOut`")?.compactMap(pool(at:)) },
@@ -79,7 +80,8 @@ extension PolicyValueParser<[PolicySettings.NodePoolLimit]> {
 }
 
 extension PolicyValueParser<PolicySettings.Canary?> {
-    /// On the command line, the value is `none`, `N` or `N:SOAK`.
+    /// Parses the setting for the canary wave, a small first wave that tests the playbook. On the command line, the
+    /// value is `none`, a number of nodes, or both a number and a waiting time, such as `1:5m`.
     static let canary = Self(
         read: { node in
             guard let keys = node.mapping(keys: SettingsSection.canary.keys) else { return nil }

@@ -10,8 +10,8 @@ struct PolicyValueParser<Value: Sendable>: Sendable {
     var form = PolicyOption.FlagSyntax.value(choices: [])
     /// Reads the value from YAML. Returns nil after reporting a problem.
     var read: @Sendable (YAMLValueWithLocation) -> Value?
-    /// Combines the command-line values with the current value. Nil if nothing changes. Throws
-    /// `InvalidOptionValueError`.
+    /// Parses the values from the command line, and combines them with the option's current value. Returns nil if the
+    /// option stays unchanged. Throws `InvalidOptionValueError`.
     var parse: @Sendable (_ typed: [String], _ current: Value?) throws -> Value? = { _, _ in nil }
 }
 

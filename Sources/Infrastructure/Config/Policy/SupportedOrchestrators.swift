@@ -4,10 +4,10 @@ package enum NonKubernetesOrchestrator: Hashable, CaseIterable, Sendable {
     case ecs
 }
 
-/// The orchestrators on which an option has an effect. On the others, the option is rejected instead of silently
-/// ignored.
+/// The orchestrators, such as Kubernetes or Docker Swarm, on which a policy option has an effect. On other
+/// orchestrators, the option is rejected instead of silently ignored.
 package struct SupportedOrchestrators: Sendable {
-    /// The text that follows "it is for" in the error message.
+    /// The names of the supported orchestrators for error messages, such as "Kubernetes and Docker Swarm".
     package var name: String
     package var unsupported: Set<NonKubernetesOrchestrator>
 

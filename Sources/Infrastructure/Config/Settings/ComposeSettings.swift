@@ -15,10 +15,11 @@ package struct LoadBalancerSettings: Hashable, Sendable {
     package var via: [String]
     /// Stops sending new connections to the host.
     package var drainScript: String
-    /// Exits with 0 when the host has no open connections. Nil means that Evenkeel does not wait.
+    /// A script that exits with 0 when the load balancer has no open connections to the host. If nil, Evenkeel does not
+    /// wait for the connections to end.
     package var idleCheckScript: String?
-    /// A script that also blocks users with a sticky session from the host. It runs once the host is idle. Nil if
-    /// `drainScript` already blocks those users.
+    /// A script that stops all traffic to the host, including that of users with a sticky session. It runs once the
+    /// host has no open connections. Nil if `drainScript` already stops that traffic.
     package var disableScript: String?
     /// Sends traffic to the host again.
     package var enableScript: String
@@ -47,8 +48,9 @@ package struct LoadBalancerSettings: Hashable, Sendable {
     ///   - servers: each as `BACKEND/SERVER`.
     package init(via: [String], haproxy socket: String, servers: [String]) {
         let socat = "socat -t 5 stdio unix-connect:'\(socket)'"
-        // HAProxy answers with an empty line on success, and with text on an error. The answer "No such server." is not
-        // treated as an error, because some hosts, such as database hosts, are not behind HAProxy.
+        // Returns a script that sets the state of the host's servers in HAProxy. HAProxy answers with an empty line on
+        // success, and with text on an error. The answer "No such server." is not treated as an error, because some
+        // hosts, such as database hosts, are not behind HAProxy.
         func set(_ state: String) -> String {
             servers.map { server in
                 """

@@ -1,10 +1,11 @@
-/// Controls when `evenkeel maintain` releases the pods of a powered-off node, so that they can start on other nodes.
+/// Controls when `evenkeel maintain` removes the pods from a powered-off node, so that they can start on other nodes.
 package struct DeadMachineSettings: Hashable, Sendable {
     /// A command that exits with 0 only if the machine of `$NODE` is powered off.
     package var offCheck: String
-    /// How long a kubelet must be silent before `offCheck` runs.
+    /// How long a node's kubelet must be silent before Evenkeel runs `offCheck` to find out whether the node is powered
+    /// off.
     package var after: Duration = .seconds(600)
-    /// The maximum number of nodes whose pods are released within 24 hours.
+    /// The maximum number of powered-off nodes from which Evenkeel removes the pods within 24 hours.
     package var perDay = 1
 
     package init(offCheck: String) { self.offCheck = offCheck }

@@ -2,9 +2,9 @@
 package struct ECSSettings: Hashable, Sendable {
     /// The cluster's name or ARN.
     package var cluster: String?
-    /// If nil, the region comes from the environment or the profile.
+    /// The AWS region. If nil, it comes from the environment variables or from the AWS profile.
     package var region: String?
-    /// A profile in `~/.aws`. If nil, the environment decides.
+    /// The name of an AWS profile in `~/.aws`. If nil, the environment variables select the profile.
     package var profile: String?
     /// A URL to use instead of the default AWS endpoint, such as a VPC endpoint.
     package var endpoint: String?

@@ -16,7 +16,8 @@ package struct HealthGateSettings: Hashable, Sendable {
     /// Workbook (chapter 5).
     package static let defaultMaxBurnRate = 14.4
 
-    /// If `via` has this value, the check runs from the node that is about to return to service.
+    /// The setting `via` names the node from which a health check runs. This special value means the node that is about
+    /// to be uncordoned.
     package static let currentNodePlaceholder = "$NODE"
 
     package var name: String

@@ -1,5 +1,7 @@
-/// Parses the entries of `gates`.
+/// Parses the entries under `gates` in the settings: health checks that must pass before a run continues.
 enum HealthGateSettingsReader {
+    /// Parses one entry of `gates`: a health check that must pass before a run continues.
+    ///
     /// - Parameter objectives: the names of the availability objectives (SLOs) in the settings. Nil if they could not
     ///   be read.
     static func gate(_ node: YAMLValueWithLocation, objectives: [String]?) -> HealthGateSettings? {

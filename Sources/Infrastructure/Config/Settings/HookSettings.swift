@@ -4,24 +4,25 @@ package struct HookSettings: Hashable, Sendable {
         case started, waveStarted, waveFinished, nodeStarted, nodeFinished, nodeFailed, halted, aborted, finished
         /// `evenkeel maintain` needs a person's help to maintain a node or to continue.
         case blocked
-        /// A maintenance window of `evenkeel maintain` has ended with a result.
+        /// A maintenance window has ended, and `evenkeel maintain` reports the result of its work in that window.
         case windowEnded
         /// `evenkeel maintain` is alive. An external monitor can raise an alarm when these messages stop.
         case heartbeat
     }
 
     package enum Target: Hashable, Sendable {
-        /// A URL that receives the JSON by POST.
+        /// A URL that receives each event as JSON, in a POST request.
         case webhook(String)
-        /// A `/bin/sh` command that receives the JSON on its standard input.
+        /// A `/bin/sh` command that receives each event as JSON on its standard input.
         case command(String)
     }
 
     package var triggers: Set<Trigger>
     package var target: Target
-    /// A template for the JSON in the receiver's format. Nil for Evenkeel's own format.
+    /// A template for the JSON message, for a receiver that expects its own format. If nil, Evenkeel's standard format
+    /// is sent.
     package var body: HookTemplate?
-    /// The timeout for one attempt.
+    /// The timeout for one attempt to deliver a notification.
     package var timeout: Duration
     package var retries: Int
 

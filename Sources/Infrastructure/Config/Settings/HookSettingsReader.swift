@@ -18,7 +18,7 @@ enum HookSettingsReader {
         return hook
     }
 
-    /// Nil if any part of the template is invalid.
+    /// Parses the template for the JSON body of a notification. Nil if any part of the template is invalid.
     private static func template(_ node: YAMLValueWithLocation) -> HookTemplate? {
         if node.isList {
             let items = node.items(of: "values")?.map(template) ?? []
@@ -38,7 +38,8 @@ enum HookSettingsReader {
         return .object(Dictionary(values.compactMap { key, value in value.map { (key, $0) } }) { first, _ in first })
     }
 
-    /// As in YAML's core schema, only an unquoted scalar can be a number or a Boolean.
+    /// Parses a single value in the template of a notification. As in YAML's core schema, only an unquoted value can be
+    /// a number or a Boolean.
     private static func scalar(_ node: YAMLValueWithLocation) -> HookTemplate? {
         if node.isNull { return .null }
         guard let text = node.text() else { return nil }

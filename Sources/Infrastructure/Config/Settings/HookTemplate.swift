@@ -1,4 +1,4 @@
-/// The JSON body of a hook, with placeholders such as `{{node}}` in its strings.
+/// A template for the JSON body of a notification (hook). Its strings may contain placeholders such as `{{node}}`.
 package indirect enum HookTemplate: Hashable, Sendable {
     case text(String)
     case integer(Int)

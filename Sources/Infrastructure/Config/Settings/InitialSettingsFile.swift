@@ -3,17 +3,19 @@ package struct InitialSettingsFile: Sendable {
     private let name: String
     private let nodeZones: [String]
     private let timeZone: String
-    /// The options for the cluster's API, if the user gave them.
+    /// The path of the kubeconfig file, if the user gave one.
     package var kubeconfig: String?
     package var context: String?
     package var swarmManagers: String?
-    /// The SSH options for the nodes, if the user gave them.
+    /// The SSH user for the nodes, if the user gave one.
     package var user: String?
     package var port: Int?
     package var identity: String?
     package var knownHosts: String?
     package var jumps: [String] = []
 
+    /// Creates the initial settings for a cluster.
+    ///
     /// - Parameters:
     ///   - name: the cluster's name in plans and reports.
     ///   - nodeZones: the zones of the nodes, sorted.

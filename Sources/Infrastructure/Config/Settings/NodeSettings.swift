@@ -62,8 +62,9 @@ package struct NodeSSHSettings: Hashable, Sendable {
 }
 
 extension Settings {
-    /// The SSH options for a node. Each value comes from the first matching entry of `nodes` that sets it, else from
-    /// `ssh`. Defaults are not applied.
+    /// Returns the SSH options for a node. Each option comes from the first entry under `nodes` in the settings that
+    /// matches the node and sets the option. Otherwise it comes from the general `ssh` section. Options that are set in
+    /// neither place stay nil.
     package func sshSettings(to nodeName: String, labels: Labels) -> NodeSSHSettings {
         let matching = nodes.filter { $0.match.matches(name: nodeName, labels: labels) }.map(\.ssh)
         func ifExplicit<Value>(_ key: String, _ value: Value) -> Value? { ssh.explicitKeys.contains(key) ? value : nil }

@@ -22,7 +22,7 @@ package struct ProbeSettings: Hashable, Sendable {
         timeout: .seconds(4)
     )
 
-    /// The workload, as `NAMESPACE/NAME`.
+    /// The workload whose availability the probe measures, as `NAMESPACE/NAME`.
     package var workload: String
     package var name: String
     package var target: Target
@@ -48,7 +48,8 @@ package struct ProbeSettings: Hashable, Sendable {
         self.via = via
     }
 
-    /// True if Evenkeel runs the probe itself. False for a Prometheus query, which is read afterwards.
+    /// True if Evenkeel itself sends the probe's requests. False for a Prometheus query: Evenkeel reads those results
+    /// later, when it creates a report.
     package var isActive: Bool { if case .prometheus = target { false } else { true } }
 
     /// The kind of probe: `http`, `tcp`, `command`, `prometheus` or `api`.

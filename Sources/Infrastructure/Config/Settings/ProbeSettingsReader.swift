@@ -95,7 +95,7 @@ extension YAMLValueWithLocation {
     }
 }
 
-/// Parses milliseconds, such as `500ms`, and all forms that ``DurationText`` accepts.
+/// Parses milliseconds, such as `500ms`, and all forms that ``DurationSyntax`` accepts.
 enum MillisecondDurationParser {
     static func parse(_ text: String) -> Duration? {
         guard text.hasSuffix("ms") else { return DurationSyntax.parse(text) }

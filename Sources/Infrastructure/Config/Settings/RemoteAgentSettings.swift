@@ -1,23 +1,23 @@
-/// Where `evenkeel agent` fetches its orders (signed instructions from outside the site), and where it sends its
-/// reports.
+/// The settings of `evenkeel agent`, which maintains a cluster that accepts no connections from outside. They say where
+/// the agent fetches its orders (signed instructions), and where it sends its reports.
 package struct RemoteAgentSettings: Hashable, Sendable {
-    /// The site's name in its reports.
+    /// The name of the location, such as a factory, at which this agent runs. The agent's reports carry this name.
     package var site: String?
-    /// The source of the orders: a local folder, a Git URL, or a web folder URL that ends with a slash. Nil for no
-    /// orders.
+    /// Where the agent fetches its orders (signed instructions): a local folder, a Git URL, or a web folder URL that
+    /// ends with a slash. Nil if the agent fetches no orders.
     package var source: String?
-    /// The branch with the orders, if the source is a Git repository.
+    /// The Git branch that contains the agent's signed instructions. Used only if `source` is a Git repository.
     package var branch: String
-    /// The destination of the reports: a folder, a branch of the same repository, or a URL that accepts PUT. Nil for no
-    /// reports.
+    /// Where the agent sends its reports: a folder, a URL that accepts PUT, or a branch of the Git repository in
+    /// `source`. Nil if the agent sends no reports.
     package var reports: String?
-    /// The file that lists the allowed signers.
+    /// The file that lists who may sign instructions for the agent.
     package var signers: String?
-    /// The number of signatures that an order needs.
+    /// The number of signatures that an instruction needs before the agent executes it.
     package var approvals: Int
     /// The private key that signs the reports; nil for none.
     package var key: String?
-    /// How often the agent checks for new orders.
+    /// How often the agent checks for new signed instructions.
     package var pollInterval: Duration
 
     package init(

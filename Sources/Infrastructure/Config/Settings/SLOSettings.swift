@@ -5,11 +5,12 @@ package struct SLOSettings: Hashable, Sendable {
     package enum PlannedDowntime: String, CaseIterable, Hashable, Sendable {
         /// Planned downtime uses up the error budget.
         case counted
-        /// Planned downtime is left out of both the downtime and the measured time.
+        /// Planned downtime does not use up the error budget. It is subtracted from the downtime, and also from the
+        /// total measured time.
         case excluded
     }
 
-    /// `NAMESPACE/NAME`. Both parts may contain wildcards.
+    /// The workloads that the objective applies to, as `NAMESPACE/NAME`. Both parts may contain wildcards.
     package var workload: GlobPattern
     /// Limits the objective to workloads whose pods match this selector. Nil for all.
     package var selector: LabelSelector?
@@ -36,6 +37,8 @@ package struct SLOSettings: Hashable, Sendable {
         self.maintenance = maintenance
     }
 
+    /// True if this objective applies to the workload.
+    ///
     /// - Parameter labels: The labels that all pods of the workload have in common.
     package func matches(_ id: WorkloadID, labels: @autoclosure () -> Labels) -> Bool {
         guard workload.matches("\(id.namespace)/\(id.name)") else { return false }

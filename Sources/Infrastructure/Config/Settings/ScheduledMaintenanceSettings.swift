@@ -18,11 +18,13 @@ package struct ScheduledMaintenanceSettings: Hashable, Sendable {
     package var selector: String?
     /// The maintenance windows in which this maintenance may start. If empty, the top-level `windows` setting applies.
     package var windows: [MaintenanceWindowSettings] = []
-    /// How many nodes may be out of service at once. If nil, the policy decides.
+    /// How many nodes may be out of service at once. If nil, the limit from the `policy` section of the settings
+    /// applies.
     package var maxOut: CountOrPercent?
     package var onObstacle = BlockedNodeAction.skip
     package var isPaused = false
-    /// Dates, such as `2027-01-02`, on which the maintenance does not start. They are in the window's time zone.
+    /// Dates, such as `2027-01-02`, on which the maintenance does not start. The dates are in the time zone of the
+    /// maintenance window.
     package var skippedDays: Set<String> = []
 
     package init(name: String, playbook: String) { (self.name, self.playbook) = (name, playbook) }

@@ -12,7 +12,8 @@ extension Settings {
         settings.swarm.socket = swarm.socket.map { Self.resolve($0, folder: folder, home: home) }
         settings.ssh.identity = ssh.identity.map { Self.resolve($0, folder: folder, home: home) }
         settings.ssh.knownHosts = Self.resolve(ssh.knownHosts, folder: folder, home: home)
-        // `none` means no file, as for `ssh -F`.
+        // The value `none` is not a path, so leave it unchanged. As for `ssh -F`, it means that no SSH configuration
+        // file is read.
         if ssh.config != "none" { settings.ssh.config = Self.resolve(ssh.config, folder: folder, home: home) }
         settings.ssh.sudoPasswordFile = ssh.sudoPasswordFile.map { Self.resolve($0, folder: folder, home: home) }
         func whole(_ path: String?) -> String? { path.map { Self.resolve($0, folder: folder, home: home) } }

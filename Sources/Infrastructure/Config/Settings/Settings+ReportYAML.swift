@@ -20,8 +20,9 @@ extension Settings {
         var report: Report
     }
 
-    /// The availability objectives and the report settings as a separate YAML file. Evenkeel stores this file with its
-    /// recorded data. Nil if both are empty.
+    /// The availability objectives (SLOs) and the report settings, as the text of a separate YAML file. Evenkeel stores
+    /// this file together with the availability data that it records. Nil if there are no objectives and no report
+    /// settings.
     package var reportSettingsYAML: String? {
         if objectives.isEmpty, report == ReportSettings() { return nil }
         let document = ReportSettingsDocument(

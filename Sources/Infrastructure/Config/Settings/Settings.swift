@@ -6,7 +6,8 @@ package struct Settings: Hashable, Sendable {
     package var swarm: SwarmSettings
     package var compose: ComposeSettings
     package var ecs: ECSSettings
-    /// The load balancer in front of the hosts. Nil if there is none to control.
+    /// The load balancer in front of the hosts. Evenkeel takes each host out of it for the host's maintenance. Nil if
+    /// Evenkeel controls no load balancer.
     package var balancer: LoadBalancerSettings?
     /// A file with additional CA certificates. They are used for the HTTPS servers of probes, health checks (`gates`),
     /// hooks and Prometheus.
@@ -14,7 +15,7 @@ package struct Settings: Hashable, Sendable {
     /// A private file with `NAME=VALUE` lines for the secret inputs of playbooks.
     package var secrets: String?
     package var ssh: SSHSettings
-    /// Settings for specific nodes. For each value, the first matching entry that sets it wins.
+    /// Settings for specific nodes. If several entries match a node and set the same option, the first of them wins.
     package var nodes: [NodeSettings]
     package var policy: PolicySettings
     /// When maintenance is allowed; empty means always.
@@ -26,17 +27,17 @@ package struct Settings: Hashable, Sendable {
     package var timeouts: TimeoutSettings
     /// The availability objectives (SLOs) of the workloads.
     package var objectives: [SLOSettings]
-    /// The customer and the contract that reports name.
+    /// The details about the customer and the contract that are printed in reports.
     package var report: ReportSettings
     /// The probes that check workloads from outside.
     package var probes: [ProbeSettings]
-    /// The settings of `evenkeel agent`, which executes signed instructions at a site that accepts no connections from
-    /// outside.
+    /// The settings of `evenkeel agent`. The agent fetches and executes signed instructions (orders), for a cluster
+    /// that accepts no connections from outside.
     package var orders: RemoteAgentSettings
     /// The scheduled maintenances, which run unattended in each maintenance window.
     package var maintenance: [ScheduledMaintenanceSettings] = []
-    /// When Evenkeel automatically releases the pods of a powered-off node, so that they start elsewhere. Nil if a user
-    /// must do that manually.
+    /// Controls when Evenkeel automatically removes the pods from a powered-off node, so that they start elsewhere. Nil
+    /// if a user must do that manually.
     package var deadMachines: DeadMachineSettings?
 
     /// The settings that apply if there is no file.
@@ -87,7 +88,7 @@ package struct Settings: Hashable, Sendable {
     }
 }
 
-/// The customer and the contract that a report names.
+/// The details about the customer and the contract that are printed in a report.
 package struct ReportSettings: Hashable, Sendable {
     package var customer: String?
     package var contract: String?
@@ -100,8 +101,8 @@ package struct ReportSettings: Hashable, Sendable {
 
 /// How the primary of a database hands over its role before its pod is evicted.
 package struct DatabaseSwitchoverSettings: Hashable, Sendable {
-    /// A local shell command that gets `$NAMESPACE`, `$POD`, `$WORKLOAD` and `$NODE`. It must exit when another pod is
-    /// the primary.
+    /// A shell command that makes another pod the database's primary. It runs on the computer that runs Evenkeel, with
+    /// the variables `$NAMESPACE`, `$POD`, `$WORKLOAD` and `$NODE`. It must exit as soon as the switch is complete.
     package var command: String
     package var timeout: Duration
 
@@ -113,10 +114,12 @@ package struct DatabaseSwitchoverSettings: Hashable, Sendable {
 
 /// How to reach the Kubernetes API.
 package struct KubernetesSettings: Hashable, Sendable {
-    /// The kubeconfig file. If nil, `$KUBECONFIG` or `~/.kube/config` is used. If `via` is set, the file is read on the
-    /// nodes that `via` lists. Nil then means that the usual paths on those nodes are tried.
+    /// The path of the kubeconfig file. If nil, `$KUBECONFIG` or `~/.kube/config` is used.
+    ///
+    /// If the API is reached over SSH through nodes (`via`), the file is read on those nodes instead. In that case, nil
+    /// means that the usual kubeconfig paths on the nodes are tried.
     package var kubeconfig: String?
-    /// Nil for the kubeconfig's current context.
+    /// The kubeconfig context to use. Nil for the kubeconfig's current context.
     package var context: String?
     /// URLs of API servers to use instead of the kubeconfig's. If one does not answer, the next is tried.
     package var endpoints: [String]
@@ -187,7 +190,8 @@ package struct SSHSettings: Hashable, Sendable {
     package var connectTimeout: Duration = .seconds(10)
     /// The user's SSH configuration file. It supplies the values that these settings leave out.
     package var config = "~/.ssh/config"
-    /// The keys that the settings file sets explicitly.
+    /// The keys that the user has written in the `ssh` section of the settings file. So the code can tell a value that
+    /// the user chose from a default.
     package var explicitKeys: Set<String> = []
 
     package init() {}

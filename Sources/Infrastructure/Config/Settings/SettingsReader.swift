@@ -18,8 +18,9 @@ private enum SettingsReader {
         guard let document = root.mapping(keys: SettingsSection.document.keys) else { return .default }
         let objectiveEntries = document["objectives"]?.items(of: "entries with `workload` and `availability`") ?? []
         let objectives = objectiveEntries.compactMap(SLOSettingsReader.entry)
-        // If an objective is invalid, pass no objective names. Otherwise each entry of `gates` that refers to the
-        // invalid objective would cause a second error.
+        // The health checks under `gates` can refer to availability objectives (SLOs) by name. If an objective is
+        // invalid, use nil, so that these references are not checked. Otherwise each reference to the invalid objective
+        // would cause a second error.
         let names = objectives.count == objectiveEntries.count ? objectives.map(\.name) : nil
         let kubernetes =
             section(document, .kubernetes).map(KubernetesSettingsReader.kubernetes) ?? KubernetesSettings()
@@ -80,7 +81,8 @@ private enum SettingsReader {
         return settings
     }
 
-    /// Rejects an empty host list. Otherwise Evenkeel would silently use the cluster of the kubeconfig.
+    /// Reports an error if a list of hosts, such as the Docker Compose hosts, is empty. Without hosts, Evenkeel would
+    /// silently work on the Kubernetes cluster of the kubeconfig instead.
     private static func rejectEmpty(_ list: YAMLValueWithLocation?, of what: String, in section: SettingsSection) {
         guard let list, list.isEmptyList else { return }
         list.reportProblem("the list of \(what) is empty", fix: "name at least one, or remove `\(section.rawValue)`")
@@ -162,6 +164,8 @@ private enum SettingsReader {
         )
     }
 
+    /// Parses the entries under `gates`: health checks that must pass before a run continues.
+    ///
     /// - Parameter objectives: the names of the availability objectives (SLOs) in the settings. Nil if they could not
     ///   be read.
     private static func gates(_ document: YAMLMapping, objectives: [String]?) -> [HealthGateSettings] {

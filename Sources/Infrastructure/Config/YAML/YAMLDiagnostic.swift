@@ -1,9 +1,9 @@
 /// One problem in a YAML file that the user wrote, with its position.
 package struct YAMLDiagnostic: Hashable, Sendable, CustomStringConvertible {
     package var file: String
-    /// Counted from 1.
+    /// The line of the problem, counted from 1.
     package var line: Int
-    /// Counted from 1, in Unicode scalars.
+    /// The column of the problem, counted from 1, in Unicode scalars.
     package var column: Int
     /// The value's path in the document, such as `steps[2].timeout`. List indexes start at 0. Empty for the whole
     /// document.

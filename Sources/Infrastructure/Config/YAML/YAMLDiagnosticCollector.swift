@@ -2,7 +2,8 @@
 final class YAMLDiagnosticCollector {
     /// How the parser treats a YAML key that has no value, such as `run:`.
     enum EmptyValuePolicy {
-        /// A key without a value is an error. In a playbook, an empty `run:` would silently skip work.
+        /// A key without a value is an error. Playbooks use this rule, because a step with an empty `run:` would
+        /// otherwise silently do nothing.
         case refused
         /// A key without a value is treated as missing, so the key's default value applies.
         case absent
@@ -28,7 +29,7 @@ final class YAMLDiagnosticCollector {
     /// Adds the problems of an included file.
     func add(_ others: [YAMLDiagnostic]) { diagnostics += others }
 
-    /// Returns the value, or throws all collected problems.
+    /// Returns the parsed value if the file had no problems. Otherwise throws an error with all collected problems.
     func finish<Value>(_ value: Value?) throws(YAMLValidationError) -> Value {
         guard diagnostics.isEmpty, let value else { throw YAMLValidationError(diagnostics) }
         return value

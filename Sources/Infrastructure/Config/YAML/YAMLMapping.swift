@@ -32,8 +32,8 @@ struct YAMLMapping {
 }
 
 extension YAMLValueWithLocation {
-    /// The maximum number of unknown keys in a mapping; misspellings of known keys are not counted. With more unknown
-    /// keys, the user has probably passed the wrong file.
+    /// If a mapping has more unknown keys than this, the user has probably passed the wrong file. One error then says
+    /// so, instead of one error for each key. Misspellings of known keys are not counted.
     private static let maxUnknownKeys = 3
 
     /// Reads a mapping that allows only these keys. Other keys are reported and dropped.

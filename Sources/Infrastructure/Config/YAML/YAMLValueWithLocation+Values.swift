@@ -44,6 +44,8 @@ extension YAMLValueWithLocation {
         return value
     }
 
+    /// Reads a duration, such as `90s` or `5m`.
+    ///
     /// - Parameter minimum: the shortest valid duration. Pass zero to allow `0s`.
     func duration(min minimum: Duration = .seconds(1)) -> Duration? {
         guard let scalarText, let value = DurationSyntax.parse(scalarText, upTo: .seconds(Int.max)) else {

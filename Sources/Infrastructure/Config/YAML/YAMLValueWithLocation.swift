@@ -38,7 +38,8 @@ struct YAMLValueWithLocation {
     /// True for a scalar without quotes.
     var isPlain: Bool { node.scalar.map { $0.style == .plain || $0.style == .any } ?? false }
 
-    /// True if a key of this mapping is itself a mapping. YAML parses an unquoted `{{name}}` like that.
+    /// True if a key of this mapping is itself a mapping. This happens if the user writes a placeholder such as
+    /// `{{name}}` without quotes.
     var hasMappingAsKey: Bool { node.mapping?.keys.contains { $0.mapping != nil } ?? false }
 
     /// The scalar as it was written; nil for a mapping or a list.

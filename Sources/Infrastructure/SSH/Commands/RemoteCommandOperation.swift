@@ -1,8 +1,8 @@
 import CLibSSH2
 import NIOCore
 
-/// Runs one command in an SSH channel, from waiting for the channel until it is freed. Use it only on the session's
-/// event loop.
+/// Runs one remote command in an SSH channel. The job waits for a free channel, runs the command, and frees the
+/// channel. Use it only on the SSH session's event loop.
 final class RemoteCommandOperation: SSHChannelOperation {
     let id: UInt64
     let isSession = true
@@ -69,10 +69,12 @@ final class RemoteCommandOperation: SSHChannelOperation {
         }
         switch channel.execute(line) {
         case .wouldBlock:
-            // If the command has no input, send EOF right after the `exec` request, so that the server wakes up only
-            // once. The EOF cannot overtake the request, because the request is never half sent. If a key exchange
-            // delays the request, that exchange has consumed all received data and cannot finish yet. So it delays the
-            // EOF too.
+            // If the command has no input, send EOF now, without waiting for the reply to the `exec` request. The
+            // server can then handle both messages at once.
+            //
+            // The EOF cannot reach the server before the request, because the request is never left half sent. An SSH
+            // key exchange may delay the request, but then it delays the EOF too. The exchange cannot finish between
+            // the two calls, because it needs more data from the server.
             if input.readableBytes == 0 { endInput(of: channel) }
             return .wouldBlock
         case .done:
@@ -142,8 +144,9 @@ final class RemoteCommandOperation: SSHChannelOperation {
 
     func dispose() -> Bool { stage.dispose() }
 
-    /// Hands over the closed channel, so that the session can keep it instead of freeing it. Returns nil if the channel
-    /// has received so much data that libssh2 might still send a window adjustment (flow control) for it.
+    /// Hands over the closed channel, so that the SSH session can keep it for answering keepalive requests. Returns nil
+    /// if the channel has received a lot of data. In that case, libssh2 might still send a flow-control message for the
+    /// closed channel.
     func takeClosedChannel() -> (any SessionChannel)? {
         guard receivedBytes < 262_144, case .closing(let channel) = stage, channel.isAtEnd,
             case .done = channel.waitUntilClosed(), case .done = channel.close()

@@ -21,7 +21,7 @@ package struct SSHCapturedOutput: Sendable, Equatable {
     /// How many bytes between head and tail were not kept.
     package let droppedBytes: Int
 
-    /// Head and tail together.
+    /// All bytes that were kept: the start of the output, followed by its end.
     package var bytes: [UInt8] { head + tail }
 
     /// The output as text, with a note where bytes were dropped; invalid UTF-8 is replaced.
@@ -42,7 +42,7 @@ package struct SSHCommandResult: Sendable, Equatable {
     package var succeeded: Bool { exit == .status(0) }
 }
 
-/// Collects a stream and keeps at most `limit` bytes of it, half from its head and half from its tail.
+/// Collects a command's output, and keeps at most `limit` bytes of it: half from the start, and half from the end.
 struct OutputCollector {
     private let headLimit: Int
     private let tailLimit: Int

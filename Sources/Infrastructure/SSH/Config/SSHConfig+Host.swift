@@ -39,7 +39,8 @@ package struct ResolvedSSHHost: Sendable {
     package var connectTimeout: Duration?
     /// The local address to connect from.
     package var bindAddress: String?
-    /// Warnings, with file and line, about options that affect the connection in `ssh` but are ignored here.
+    /// Warnings about options that change how the `ssh` program connects, but that Evenkeel ignores. Each warning names
+    /// the file and the line.
     package var unsupportedOptions: [String] = []
     var tokens: SSHConfigTokens
 }
@@ -64,7 +65,8 @@ extension SSHConfig {
         try lookup.read(sources)
         let known = host ?? (lookup.first(.hostName) == nil ? address : nil)
         if let known, known != name {
-            // Read the files again: `Host` blocks may also match the address.
+            // The server's address differs from its name. So apply the configuration files again with the address,
+            // because other `Host` blocks may match the address.
             (lookup.name, lookup.fixedHost) = (known, known)
             try lookup.read(sources)
         }
@@ -86,7 +88,8 @@ extension ResolvedSSHHost.Proxy {
 }
 
 extension SSHConfigEnvironment {
-    /// True if the `%C` token of the installed `ssh` includes the jump host, as it does since OpenSSH 9.6.
+    /// True if the installed `ssh` includes the jump host in its connection hash (the `%C` token). OpenSSH does so
+    /// since version 9.6.
     var hashesJump: Bool {
         guard let version = version(), let start = version.firstRange(of: "OpenSSH_") else { return true }
         let numbers = version[start.upperBound...].split { !$0.isNumber }.prefix(2).compactMap { Int($0) }

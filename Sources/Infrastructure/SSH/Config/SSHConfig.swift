@@ -1,6 +1,7 @@
 // Reads the SSH configuration in the same way as OpenSSH (ssh_config(5)).
 
-/// A parsed SSH configuration: the user's file followed by the system file, or one file instead of both.
+/// A parsed SSH configuration. It normally consists of the user's file, followed by the system file. A file that is
+/// named explicitly replaces both.
 package struct SSHConfig: Sendable {
     /// A top-level configuration file with all files that it includes.
     struct RootFile: Sendable {
@@ -16,6 +17,8 @@ package struct SSHConfig: Sendable {
 
     private static let systemFile = "/etc/ssh/ssh_config"
 
+    /// Reads and parses the SSH configuration files.
+    ///
     /// - Parameter file: a file to read instead of the default files, as with `ssh -F`. `none` reads no file.
     /// - Throws: ``SSHConfigError`` for a line that `ssh` would also reject.
     package init(file: String? = nil, _ environment: SSHConfigEnvironment) throws(SSHConfigError) {
@@ -38,7 +41,7 @@ package struct SSHConfig: Sendable {
 
 /// A line of the SSH configuration is invalid, or cannot be applied to a server.
 package struct SSHConfigError: Error, Hashable, Sendable, CustomStringConvertible {
-    /// Nil if the error is not about one line.
+    /// The file and line of the error. Nil if the error is not about one line.
     package let location: SSHConfigLocation?
     package let text: String
 
@@ -60,9 +63,10 @@ enum SSHConfigStatement: Sendable {
     case set(SSHConfigSetting)
     /// An unknown option. It is an error unless `IgnoreUnknown` lists it.
     case unknown(String, SSHConfigLocation)
-    /// The statements of each included file.
+    /// An `Include` line, with the parsed statements of each file that it includes.
     case include([[SSHConfigStatement]])
-    /// An `Include` whose file names depend on the server, so the files are read later.
+    /// An `Include` line whose file names contain tokens such as `%h`, or variables. The files are read later, when the
+    /// server to connect to is known.
     case deferredInclude([String], SSHConfigReader.DeferredInclude)
 }
 

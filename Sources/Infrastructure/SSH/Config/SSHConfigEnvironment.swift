@@ -7,17 +7,18 @@ package struct SSHConfigEnvironment: Sendable {
     package var variable: @Sendable (_ name: String) -> String?
     /// Returns the home directory of a user. Nil if the user does not exist.
     package var homeOf: @Sendable (_ user: String) -> String?
-    /// A file's content; nil where it cannot be read.
+    /// Returns a file's content. Nil if the file cannot be read.
     package var contents: @Sendable (_ path: String) -> String?
     /// Whether only the user and root may write to a file.
     package var hasSafePermissions: @Sendable (_ path: String) -> Bool
     /// The files whose paths match a glob(7) pattern, sorted.
     package var glob: @Sendable (_ pattern: String) -> [String]
-    /// Whether a command ends with 0 in the user's shell.
+    /// Runs a command in the user's shell, and returns true if it exits with 0.
     package var commandSucceeds: @Sendable (_ command: String) -> Bool
     /// Returns the normalized form of an IP address. Nil if the text is not an address.
     package var address: @Sendable (_ text: String) -> String?
-    /// Whether this machine has an address in a network such as `10.0.0.0/8`. Nil if the text is not a network.
+    /// Whether the computer that runs Evenkeel has an address in a network such as `10.0.0.0/8`. Nil if the text is not
+    /// a network.
     package var isInNetwork: @Sendable (_ network: String) -> Bool?
     /// The version that `ssh -V` prints, such as `OpenSSH_9.2p1`. Nil if `ssh` is not installed.
     package var version: @Sendable () -> String?
@@ -56,9 +57,10 @@ package struct SSHConfigEnvironment: Sendable {
         self.canonicalName = canonicalName
     }
 
-    /// The environment of this process.
+    /// Returns the real environment of this process: its user, files, DNS and shell.
     ///
-    /// - Parameter isInNetwork: whether this machine has an address in a network. Nil if the text is not a network.
+    /// - Parameter isInNetwork: returns whether the local computer has an address in a network, or nil if the text is
+    ///   not a network.
     package static func current(
         home: String,
         isInNetwork: @escaping @Sendable (String) -> Bool? = { _ in nil }

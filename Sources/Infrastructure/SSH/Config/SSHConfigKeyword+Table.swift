@@ -1,7 +1,8 @@
 extension SSHConfigValueType {
     private static let flag = SSHConfigValueType.choice(["yes", "no", "true", "false"])
 
-    /// Every option of OpenSSH up to 10, and those of Debian's, Red Hat's and Apple's builds.
+    /// The value type of every ssh_config option up to OpenSSH 10. Includes the extra options of Debian's, Red Hat's
+    /// and Apple's builds.
     static let table: [String: SSHConfigValueType] = {
         var table: [String: SSHConfigValueType] = [
             "port": .port, "proxycommand": .line, "knownhostscommand": .line, "localcommand": .line,
@@ -69,6 +70,7 @@ extension SSHConfigValueType {
         "smartcarddevice",
     ]
 
-    /// Values that turn an unsupported option off, so that it needs no warning.
+    /// Evenkeel warns about SSH options that it does not support. These values turn such an option off, so they cause
+    /// no warning.
     static let neutralValues: Set<String> = ["any", "no", "none", "false"]
 }

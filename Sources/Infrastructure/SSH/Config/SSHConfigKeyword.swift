@@ -43,7 +43,7 @@ enum SSHConfigValueType: Sendable {
     /// The value is not validated.
     case anything
 
-    /// - Returns: nil for an option that OpenSSH does not know.
+    /// Looks up the value type of an SSH option. Nil for an option that OpenSSH does not know.
     init?(of keyword: String) {
         guard let value = Self.table[keyword] else { return nil }
         self = value

@@ -4,7 +4,10 @@
 struct SSHConfigPatterns: Sendable {
     private let patterns: [(wildcard: WildcardPattern, isNegated: Bool)]
 
-    /// - Parameter ignoresCase: if true, the text to match must be passed in lower case.
+    /// Creates a list of patterns. A pattern that starts with `!` is negated.
+    ///
+    /// - Parameter ignoresCase: if true, the patterns are converted to lower case. The caller must then pass the text
+    ///   to match in lower case too.
     init(_ texts: [some StringProtocol], ignoresCase: Bool = false) {
         patterns = texts.map { text in
             let isNegated = text.hasPrefix("!")

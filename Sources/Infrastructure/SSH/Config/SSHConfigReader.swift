@@ -7,7 +7,8 @@ struct SSHConfigReader {
 
     /// The maximum nesting depth of `Include` lines. OpenSSH has the same limit.
     private static let maxIncludeDepth = 16
-    /// Without this limit, files that include each other many times would be read almost forever.
+    /// The maximum number of included files. Without this limit, files that include each other many times would be read
+    /// almost forever.
     private static let maxIncludedFiles = 4_096
 
     init(_ environment: SSHConfigEnvironment, isUserConfig: Bool) {
@@ -15,9 +16,10 @@ struct SSHConfigReader {
         self.isUserConfig = isUserConfig
     }
 
-    /// Returns the statements of a file. Empty if the file does not exist.
+    /// Parses an SSH configuration file into statements. Empty if the file does not exist.
     ///
-    /// - Parameter isNamed: true if the user named this file explicitly. Its permissions are then not checked.
+    /// - Parameter isNamed: true if the user named this file explicitly, as with `ssh -F`. The permissions of such a
+    ///   file are not checked.
     mutating func read(_ path: String, isNamed: Bool, depth: Int = 0) throws(SSHConfigError) -> [SSHConfigStatement] {
         guard let text = environment.contents(path) else { return [] }
         if !isNamed, isUserConfig || depth > 0, !environment.hasSafePermissions(path) {
@@ -35,7 +37,7 @@ struct SSHConfigReader {
         return statements
     }
 
-    /// - Returns: nil for an empty line or a comment.
+    /// Parses one line of an SSH configuration file. Nil for an empty line or a comment.
     private mutating func statement(
         _ line: SSHConfigLineScanner,
         _ location: SSHConfigLocation,
@@ -61,7 +63,8 @@ struct SSHConfigReader {
                 throw SSHConfigError(location: location, text: error.text)
             }
         case "include":
-            // Since OpenSSH 9.9, the name of an included file may depend on the server.
+            // Since OpenSSH 9.9, the name of an included file may contain tokens such as `%h`, or variables. Such a
+            // file can be read only when the server is known. All other files are read now.
             guard words.contains(where: { $0.contains("%") || $0.contains("${") }) else {
                 return .include(try include(words, location, depth))
             }
@@ -97,8 +100,8 @@ struct SSHConfigReader {
         case .line: return .set(SSHConfigSetting(keyword: keyword, values: [text], location: location))
         case .servers:
             let list = text.split(separator: "#", omittingEmptySubsequences: false)[0].trimmed
-            // Ignore blanks in this check. `ssh` does not reject the file for a blank: it treats the blank as part of
-            // the host name. It fails only if it has to use that jump host.
+            // Ignore spaces when validating the list of jump hosts. `ssh` also accepts a file with such a space, and
+            // treats the space as part of the host name. `ssh` fails only when it has to connect to that jump host.
             guard SSHJumpHost.parseList(list.filter { !$0.isWhitespace }) != nil else {
                 throw SSHConfigError(location: location, text: "proxyjump takes [USER@]HOST[:PORT],…, not `\(list)`")
             }
@@ -109,7 +112,8 @@ struct SSHConfigReader {
 
     // MARK: Include
 
-    /// An `Include` line whose files are read when the server is known.
+    /// An `Include` line whose file names contain tokens such as `%h`, or variables. The files are read later, when the
+    /// server to connect to is known.
     struct DeferredInclude: Sendable {
         fileprivate let reader: SSHConfigReader
         fileprivate let location: SSHConfigLocation

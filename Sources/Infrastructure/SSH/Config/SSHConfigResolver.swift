@@ -1,8 +1,8 @@
-/// Resolves the SSH options for one server. The first matching value of each option wins. Key files and certificate
-/// files accumulate.
+/// Resolves the SSH options for one server. For each option, the first value that applies to the server wins. Key files
+/// and certificate files are the exception: all their values are collected.
 struct SSHConfigResolver {
-    /// A file that the SSH configuration refers to. If the user's and the system configuration both name the same path,
-    /// it counts as two files.
+    /// A key file or a certificate file that the SSH configuration names. If the user's configuration and the system
+    /// configuration both name the same path, it counts as two files.
     struct ReferencedFile: Hashable {
         let path: String
         let isUserConfig: Bool
@@ -11,7 +11,8 @@ struct SSHConfigResolver {
     let environment: SSHConfigEnvironment
     /// The server's name as the user wrote it.
     let originalName: String
-    /// The name that `Host` patterns are matched against: first the original name, in a later pass the resolved name.
+    /// The server name that `Host` patterns are matched against. At first, this is the name that the user wrote. If the
+    /// files are applied a second time, it is the resolved host name or address.
     var name: String
     /// The server's final address, which `HostName` cannot change. Nil until it is known.
     var fixedHost: String?
@@ -30,14 +31,16 @@ struct SSHConfigResolver {
     private enum BlockState {
         case off
         case on
-        /// The block's condition cannot be evaluated. The error is thrown only if a line of the block would change a
-        /// setting.
+        /// Evenkeel cannot evaluate the condition of this `Match` block. That is harmless unless a line of the block
+        /// would change a setting, so the error is thrown only in that case.
         case undecidable(SSHConfigError)
 
         var isOff: Bool { if case .off = self { true } else { false } }
     }
 
-    /// - Parameter settings: options that override all files.
+    /// Creates a resolver for the server `name`.
+    ///
+    /// - Parameter settings: options that override all configuration files, like the command line of `ssh`.
     init(_ name: String, _ settings: [SSHConfigSetting], _ environment: SSHConfigEnvironment) {
         originalName = name
         self.name = name
@@ -53,7 +56,9 @@ struct SSHConfigResolver {
         }
     }
 
-    /// - Parameter outer: the state of the block that includes these statements.
+    /// Applies the statements of a configuration file to the server's options.
+    ///
+    /// - Parameter outer: for an included file, whether the `Host` or `Match` block around the `Include` line applies.
     private mutating func applyStatements(
         _ statements: [SSHConfigStatement],
         _ state: inout BlockState,
@@ -113,7 +118,8 @@ struct SSHConfigResolver {
         case .proxyJump:
             guard command == nil, jumps == nil else { return }
             jumps = value
-            // A jump host disables a later `ProxyCommand`. `ProxyJump none` does not.
+            // As in OpenSSH, a `ProxyJump` line makes later `ProxyCommand` lines have no effect. The exception is
+            // `ProxyJump none`.
             if value.lowercased() != "none" { command = "none" }
         default: if values[option] == nil, !setting.values.isEmpty { values[option] = setting.values }
         }
@@ -144,7 +150,8 @@ struct SSHConfigResolver {
         return state
     }
 
-    /// Whether an option would change how the server is reached.
+    /// True if this line would change the server's options: Evenkeel uses the option, and no earlier line overrides
+    /// this one.
     private func wouldTakeEffect(_ setting: SSHConfigSetting) -> Bool {
         switch SSHConfigOption(rawValue: setting.keyword == "identityfile2" ? "identityfile" : setting.keyword) {
         case nil: false
@@ -155,7 +162,8 @@ struct SSHConfigResolver {
         }
     }
 
-    /// - Returns: nil if the criterion cannot be evaluated.
+    /// Returns whether one condition of a `Match` line is true for the server. Nil if Evenkeel cannot evaluate the
+    /// condition.
     private func evaluate(_ kind: SSHMatchCriterion.Kind) throws(SSHConfigError) -> Bool? {
         switch kind {
         case .all: true
@@ -184,10 +192,11 @@ struct SSHConfigResolver {
         value.isEmpty ? isEmpty : patterns.matches(value)
     }
 
-    /// The remote command that runs the scripts of playbook steps.
+    /// The remote command with which Evenkeel runs playbook scripts. `Match command` lines are compared with this text.
     private static let stepCommand = "sh -s"
 
-    /// The `SessionType` for `Match`. The default is `exec`, as for `ssh` with a command.
+    /// The value that `Match sessiontype` lines are compared with. The default is `exec`, as for `ssh` with a remote
+    /// command.
     private var sessionType: String {
         let configured = first(.sessionType)?.lowercased() ?? "default"
         return configured == "default" ? "exec" : configured
@@ -206,7 +215,8 @@ struct SSHConfigResolver {
         first(option).map { ["yes", "true"].contains($0.lowercased()) }
     }
     var user: String { first(.user) ?? environment.localUser }
-    /// The remote user name with its tokens expanded. A name that the caller set is not expanded.
+    /// Returns the remote user name, with tokens such as `%h` expanded. Tokens are expanded only if the name comes from
+    /// a configuration file.
     func finalUser(host: String, keyAlias: String) throws(SSHConfigError) -> String {
         guard !hasExplicitUser, let user = first(.user) else { return self.user }
         return try tokens(host: host, keyAlias: keyAlias).expand(in: user, .user, variable: environment.variable)

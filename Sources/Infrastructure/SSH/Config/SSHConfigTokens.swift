@@ -14,16 +14,17 @@ struct SSHConfigTokens: Sendable, Equatable {
     var localHostName: String
     /// The last server of `ProxyJump`; empty for none.
     var jump = ""
-    /// True if the installed `ssh` includes the jump host in the `%C` hash.
+    /// True if the installed `ssh` includes the jump host in its connection hash (the `%C` token).
     var hashesJump = true
 
     /// Selects the tokens that an option allows.
     enum Scope {
-        /// For file paths and the commands of `Match exec`.
+        /// All tokens are allowed. Used for file paths and for the commands of `Match exec`.
         case all
-        /// For `ProxyCommand` and `ProxyJump`.
+        /// The tokens that `ProxyCommand` and `ProxyJump` allow.
         case proxy
-        /// For `User`. Excludes `%r` and `%C`, which contain the user name.
+        /// The tokens that the `User` option allows. `%r` and `%C` are excluded, because their values depend on the
+        /// user name.
         case user
 
         fileprivate var tokens: Set<Character> {
@@ -35,7 +36,8 @@ struct SSHConfigTokens: Sendable, Equatable {
         }
     }
 
-    /// Expands the tokens in `text`. Also expands `${NAME}` if `variable` is set.
+    /// Expands the tokens, such as `%h`, in `text`. If the caller passes the lookup function `variable`, also expands
+    /// environment variables written as `${NAME}`.
     func expand(
         in text: String,
         _ scope: Scope = .all,
@@ -46,7 +48,9 @@ struct SSHConfigTokens: Sendable, Equatable {
         }
     }
 
-    /// - Parameter token: returns the value of a token letter, or nil if the token is not allowed.
+    /// Expands the tokens, such as `%h`, in `text`.
+    ///
+    /// - Parameter token: returns the value for a token's letter, or nil if that token is not allowed.
     static func expand(
         in text: String,
         variable: ((String) -> String?)? = nil,

@@ -10,12 +10,13 @@ struct SSHForwardingCommand {
     /// Flags of `ssh` that make no difference for a jump host.
     private static let ignoredFlags: Set<Character> = ["4", "6", "a", "A", "C", "k", "n", "N", "q", "T", "x"]
 
-    /// - Returns: nil if the command is not of the form `ssh -W %h:%p SERVER`, or has options that only the `ssh`
-    ///   program supports.
+    /// Parses a `ProxyCommand`. Nil if the command is not of the form `ssh -W %h:%p SERVER`, or has options that only
+    /// the `ssh` program supports.
     init?(_ command: String, _ tokens: SSHConfigTokens) {
         var text = command[...]
         for end in ["2>/dev/null", "2> /dev/null"] where text.hasSuffix(end) { text = text.dropLast(end.count) }
-        // A command with these characters needs a shell.
+        // A command with one of these characters needs a shell to interpret it, so it cannot be treated as a simple
+        // jump host.
         guard !text.contains(where: { "|&;<>()$`*?~\\\n".contains($0) }),
             var words = SSHConfigLineScanner(text.utf8).remainingWords()?[...]
         else { return nil }
@@ -36,7 +37,8 @@ struct SSHForwardingCommand {
         }
     }
 
-    /// Parses one group of option letters. Consumes the next word if the last option needs a value.
+    /// Parses one group of `ssh` option letters, such as `-qW`. If the last option needs a value, also consumes the
+    /// next word of the command.
     private mutating func parseOptions(
         _ letters: Substring,
         _ words: inout ArraySlice<String>,

@@ -22,7 +22,7 @@ struct SSHMatchCriterion: Sendable {
         case sessionType(SSHConfigPatterns)
         /// Matches the remote command. An empty pattern matches if there is no command.
         case command(SSHConfigPatterns, isEmpty: Bool)
-        /// A criterion of a later OpenSSH version, or a typing error.
+        /// A `Match` condition that Evenkeel does not know: either one from a later OpenSSH version, or a typing error.
         case unknown(String)
     }
 

@@ -17,6 +17,8 @@ enum LibSSH2 {
             "ssh-ed25519", "ecdsa-sha2-nistp256", "ecdsa-sha2-nistp384", "ecdsa-sha2-nistp521", "ssh-rsa",
         ]
 
+        /// Returns the algorithms of one kind, such as ciphers, that Evenkeel offers to a server, best first.
+        ///
         /// - Parameter listedTypes: the server's key types in `known_hosts`. These types are offered first, so that the
         ///   server sends a key that `known_hosts` lists.
         static func algorithms(_ kind: SSHAlgorithmKind, listedTypes: [String]) -> [String] {

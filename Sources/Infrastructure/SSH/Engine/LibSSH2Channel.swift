@@ -23,7 +23,8 @@ struct LibSSH2Channel: SessionChannel {
                     scratch.baseAddress?.assumingMemoryBound(to: CChar.self),
                     scratch.count
                 )
-                // A count of 0 without EOF means "would block", the same as EAGAIN.
+                // A read of 0 bytes does not mean EOF here. Like EAGAIN, it only means that no more data is available
+                // now.
                 if count == 0 || count == Int(LIBSSH2_ERROR_EAGAIN) { return .success(total) }
                 if count < 0 { return .failure(session.failure(CInt(count))) }
                 body(UnsafeRawBufferPointer(rebasing: scratch[..<count]))

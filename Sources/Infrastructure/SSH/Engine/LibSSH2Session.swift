@@ -11,13 +11,16 @@ final class LibSSH2Session: SSHChannelProvider {
     private let raw: OpaquePointer
     private let knownKeys: KnownHostKeyTypes
     private let hasNoFallback: Bool
-    /// True while a login with a signer waits for the server or for the signature.
+    /// True while a public-key login is in progress for which Evenkeel, not libssh2, provides the signature. The login
+    /// is waiting for the server or for that signature.
     private var isLoggingIn = false
 
+    /// Creates a libssh2 session for one server.
+    ///
     /// - Parameters:
     ///   - knownKeys: the server's key types in `known_hosts`. These types are preferred.
-    ///   - hasNoFallback: true if the `ssh` program is not available as a fallback. The fallback is used if libssh2
-    ///     supports none of the key types in `knownKeys`.
+    ///   - hasNoFallback: true if Evenkeel cannot use the `ssh` program instead of libssh2. Normally Evenkeel switches
+    ///     to that program if libssh2 supports none of the key types in `knownKeys`.
     init(_ knownKeys: KnownHostKeyTypes, hasNoFallback: Bool = true) throws(SSHError) {
         guard LibSSH2.initResult == 0 else {
             throw .libraryUnavailable(reason: "initialisation failed, code \(LibSSH2.initResult)")
@@ -48,7 +51,8 @@ final class LibSSH2Session: SSHChannelProvider {
         }
     }
 
-    /// Disconnects the buffers first. libssh2 then waits for no replies, so one call frees everything.
+    /// Frees the libssh2 session. The buffers are marked as disconnected first, so that libssh2 does not wait for
+    /// replies from the server. A single call then frees everything.
     deinit {
         buffers.isDisconnected = true
         libssh2_session_free(raw)
@@ -99,7 +103,8 @@ final class LibSSH2Session: SSHChannelProvider {
         )
     }
 
-    /// After `.wouldBlock`, call this again with the same signer.
+    /// Logs in with a public key, for which `signer` creates the signature. If the result is `.wouldBlock`, call this
+    /// method again with the same signer.
     func authenticate(user: String, with signer: some LibSSH2Signer) -> NonBlockingResult<Void> {
         if !isLoggingIn {
             let banner = libssh2_session_banner_get(raw).map { String(cString: $0) } ?? ""
@@ -123,6 +128,8 @@ final class LibSSH2Session: SSHChannelProvider {
 
     func openChannel() -> NonBlockingResult<any SessionChannel> { openChannel("session") }
 
+    /// Opens an SSH channel.
+    ///
     /// - Parameter kind: the channel type. An unknown type can be used to test the connection: the server's refusal
     ///   shows that the server is alive.
     func openChannel(_ kind: String) -> NonBlockingResult<any SessionChannel> {

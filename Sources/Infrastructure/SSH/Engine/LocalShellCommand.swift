@@ -40,6 +40,8 @@ enum LocalShellCommand {
         return String(decoding: bytes.prefix(max(count, 0)), as: UTF8.self)
     }
 
+    /// Starts a command in a shell, with the given file descriptors as its standard input, output and error.
+    ///
     /// - Returns: the process ID. The caller must wait for the process.
     static func start(
         _ command: String,

@@ -8,13 +8,15 @@ import Glibc
 #endif
 
 enum POSIXCalls {
-    /// A valid, non-blocking file descriptor that libssh2 gets instead of a socket. libssh2 requires a socket, even
-    /// though callbacks carry all bytes. libssh2 only checks whether the descriptor is in blocking mode.
+    /// A dummy file descriptor that libssh2 gets instead of a socket. libssh2 requires a socket, although Evenkeel
+    /// passes all bytes through callbacks. libssh2 only checks whether the descriptor is in blocking mode, so
+    /// `/dev/null` is enough.
     static let placeholderSocket: CInt = open("/dev/null", O_RDWR | O_NONBLOCK | O_CLOEXEC)
 
-    /// A transport callback returns this code, negated, if it has no data yet.
+    /// The callback through which libssh2 reads from the connection returns this code, negated, if no data has arrived
+    /// yet.
     static let wouldBlock = EAGAIN
-    /// A transport callback returns this code, negated, if the connection is closed.
+    /// The callbacks through which libssh2 reads and writes return this code, negated, if the connection is closed.
     static let connectionReset = ECONNRESET
     static let connectionRefused = ECONNREFUSED
     static let addressNotAvailable = EADDRNOTAVAIL

@@ -7,6 +7,8 @@ import Foundation
 struct PrivateTempFolder: Sendable {
     private let folder: String
 
+    /// Creates the folder.
+    ///
     /// - Throws: the system's error if the folder cannot be created.
     init() throws {
         folder = "/tmp/evenkeel-\(UUID().uuidString.prefix(13))"

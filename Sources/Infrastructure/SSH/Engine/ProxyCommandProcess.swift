@@ -17,6 +17,8 @@ final class ProxyCommandProcess: Sendable {
     private let errors: CInt
     private let id: pid_t
 
+    /// Starts the proxy command.
+    ///
     /// - Parameter shell: the shell that runs the command. Use the user's shell for a command that the user wrote.
     init(_ command: String, by shell: String = LocalShellCommand.userShell) throws(SystemCallError) {
         let (toCommand, fromCommand) = (try POSIXCalls.makePipe(), try POSIXCalls.makePipe())
@@ -50,7 +52,8 @@ final class ProxyCommandProcess: Sendable {
         return lines.last.map { ": \($0)" } ?? ""
     }
 
-    /// Closes both pipes. Call it only if no NIO channel took ownership of them.
+    /// Closes the pipes to the command's standard input and output. Call this method only if no SwiftNIO channel has
+    /// taken ownership of the pipes.
     func closePipes() {
         POSIXCalls.closeFile(input)
         POSIXCalls.closeFile(output)

@@ -6,13 +6,15 @@ package struct SSHAlgorithmMismatch: Sendable, Equatable {
     let kind: String
     /// The keyword of sshd_config(5) that configures this kind of algorithm.
     let keyword: String
-    /// The acceptable algorithms that the server offers.
+    /// The algorithms of this kind that the server offers. For host keys, only the types in `known_hosts` are listed,
+    /// if the server offers any of them.
     let offered: [String]
     /// The algorithms that libssh2 supports.
     let supported: [String]
 }
 
-/// The entries of `known_hosts` for a server, before the server has sent its key.
+/// The kinds of host keys that `known_hosts` lists for a server. They are looked up before the handshake, so that the
+/// client can ask for a key that it can verify.
 struct KnownHostKeyTypes: Sendable {
     /// The types of the server's keys in `known_hosts`.
     var keyTypes: [String] = []
@@ -43,8 +45,8 @@ extension LibSSH2 {
 
     /// Finds the first kind of algorithm on which libssh2 and a server cannot agree.
     ///
-    /// - Parameter known: the server's key types in `known_hosts`. It is also a mismatch if libssh2 supports none of
-    ///   these types. The server would then send a key of another type, which cannot be verified.
+    /// - Parameter known: the server's key types in `known_hosts`. If libssh2 supports none of these types, that is a
+    ///   mismatch too. The server would send a key of another type, and `known_hosts` could not verify that key.
     static func mismatch(to server: SSHServerAlgorithms, _ known: KnownHostKeyTypes) -> SSHAlgorithmMismatch? {
         for kind in SSHAlgorithmKind.allCases {
             let ours = offer(kind)
@@ -74,7 +76,8 @@ extension LibSSH2 {
         cipher.contains("-gcm@") || cipher.hasPrefix("chacha20-poly1305")
     }
 
-    /// The server's algorithms that the client can choose from. For host keys, prefers the types in `known_hosts`.
+    /// Returns the server's algorithms of this kind that the client can choose from. For host keys, returns only the
+    /// types in `known_hosts`, if the server offers any of them.
     private static func acceptableAlgorithms(
         of server: SSHServerAlgorithms,
         _ kind: SSHAlgorithmKind,

@@ -10,7 +10,9 @@ protocol SSHStreamConsumer: AnyObject {
     func streamReadComplete()
     /// The stream accepts writes again, after ``SSHByteStream/isFull`` was true.
     func streamWritable()
-    /// - Parameter error: nil if the server ended the stream.
+    /// Called when the stream has ended.
+    ///
+    /// - Parameter error: the cause, or nil if the server ended the stream normally.
     func streamEnded(_ error: (any Error)?)
 }
 
@@ -18,9 +20,9 @@ protocol SSHStreamConsumer: AnyObject {
 /// loop.
 final class SSHByteStream: SSHChannelOperation {
     enum Destination {
-        /// The standard input and output of a command (RFC 4254, section 6.5).
+        /// The stream connects to the standard input and output of this remote command (RFC 4254, section 6.5).
         case command(String)
-        /// The server connects to this address (RFC 4254, section 7.2).
+        /// The SSH server forwards the stream to this TCP address (RFC 4254, section 7.2).
         case address(host: String, port: Int)
     }
 
@@ -34,13 +36,13 @@ final class SSHByteStream: SSHChannelOperation {
     private(set) var stage = SSHChannelState.waiting
     private let destination: Destination
     private unowned let engine: SSHSessionDriver
-    /// Nil once the stream has ended.
+    /// The object that receives the stream's data and events. Nil once the stream has ended.
     private var consumer: (any SSHStreamConsumer)?
     private var outgoing: Deque<ByteBuffer> = []
     private var outgoingBytes = 0
     private var endsAfterOutgoing = false
     private var wasFull = false
-    /// True while the consumer accepts no more data. The server then has to wait.
+    /// True while the reader of this stream accepts no more data. The SSH server then has to wait before it sends more.
     var isPaused = false
 
     init(id: UInt64, to destination: Destination, on engine: SSHSessionDriver, consumer: any SSHStreamConsumer) {
@@ -149,7 +151,7 @@ final class SSHByteStream: SSHChannelOperation {
         return .done
     }
 
-    /// Starts the remote command, if the destination is a command.
+    /// Starts the remote command, if this stream leads to a command and not to a forwarded TCP port.
     private func start(in channel: any SessionChannel) -> NonBlockingResult<Void> {
         switch destination {
         case .command(let line): channel.execute(line)

@@ -1,10 +1,11 @@
 import NIOCore
 
-/// A command or a stream that runs in an SSH channel. Jobs open their channels one after another. Each job transfers
-/// data until it ends, and its channel is then freed.
+/// A job is a remote command or a byte stream that uses one SSH channel. The jobs of a session open their channels one
+/// after another. Each job transfers data until it ends, and its channel is then freed.
 protocol SSHChannelOperation: AnyObject {
     var id: UInt64 { get }
-    /// Whether sshd counts its channel against `MaxSessions` (sshd_config(5)).
+    /// True if sshd counts this job's channel against its `MaxSessions` limit (sshd_config(5)). That is the case for
+    /// commands, but not for forwarded TCP ports.
     var isSession: Bool { get }
     var stage: SSHChannelState { get }
     /// True if the job's result is known. Its channel may still have to be closed.
@@ -15,13 +16,15 @@ protocol SSHChannelOperation: AnyObject {
     var refusalCount: Int { get set }
 
     func open(on session: any SSHChannelProvider) -> ChannelOpenResult
-    /// Transfers data in both directions and detects the end. Returns true if there was progress.
+    /// Transfers the available data in both directions, and detects whether the command or stream has ended. Returns
+    /// true if there was progress.
     func pump() throws(LibSSH2Error) -> Bool
     /// Frees the channel of a finished job. Returns true when the channel is completely freed.
     func dispose() -> Bool
     func fail(_ error: any Error)
-    /// Hands over the job's channel if both ends have closed it, and if the channel is safe to keep. The session keeps
-    /// one closed channel, through which libssh2 answers keepalive requests.
+    /// Hands over the job's closed SSH channel to the session, instead of freeing it. Nil if the channel is not fully
+    /// closed, or is not safe to keep. The session keeps one closed channel, because libssh2 answers keepalive requests
+    /// only while it reads from a channel.
     func takeClosedChannel() -> (any SessionChannel)?
 }
 
@@ -41,7 +44,7 @@ enum SSHChannelState {
 enum ChannelOpenResult {
     case done
     case wouldBlock
-    /// The server has no channel free.
+    /// The server refused to open the channel, usually because too many channels are open.
     case refused(LibSSH2Error)
     case broken(LibSSH2Error)
 }

@@ -5,7 +5,7 @@ import NIOCore
 protocol SSHChannelProvider: AnyObject {
     /// Carries the bytes between the session and its transport.
     var buffers: SSHSessionBuffers { get }
-    /// True if the server has sent its SSH version banner.
+    /// True if the server's SSH version banner has arrived, even if the session has not processed it yet.
     var hasBanner: Bool { get }
     /// True if the session has read the server's version banner.
     var hasReadBanner: Bool { get }
@@ -51,7 +51,8 @@ protocol SessionChannel {
     func close() -> NonBlockingResult<Void>
     /// Closes this side of the channel, waits for the server to close its side, and frees the channel.
     func free() -> NonBlockingResult<Void>
-    /// Processes messages that are meant for the whole session, such as keepalive requests. libssh2 does so only while
-    /// it reads from a channel, so call this method on a closed channel.
+    /// Processes messages that are meant for the whole SSH session, such as keepalive requests. libssh2 handles these
+    /// messages only while it reads from a channel. Call this method on a closed channel, so that the read consumes no
+    /// command's output.
     func processSessionMessages()
 }

@@ -1,14 +1,14 @@
 import DequeModule
 import NIOCore
 
-/// Schedules the jobs of one SSH session. Opens channels one at a time, within the server's limit, and lets the running
-/// jobs take turns.
+/// Schedules the jobs (remote commands and byte streams) of one SSH session. Opens their channels one at a time, within
+/// the server's limit. Jobs with an open channel take turns transferring data.
 ///
 /// During `advance`, a job's callbacks may start and end other jobs.
 final class SSHChannelScheduler {
     private let endpoint: SSHEndpoint
-    /// The maximum number of session channels that are open at once. Starts at sshd's default `MaxSessions`, and is
-    /// lowered if the server refuses a channel below this limit.
+    /// The maximum number of SSH channels for commands that are open at once. The initial value is sshd's default for
+    /// `MaxSessions`. It is lowered if the server refuses a channel while fewer channels are open.
     private var sessionLimit = 10
     private var waiting: Deque<any SSHChannelOperation> = []
     private var open: [any SSHChannelOperation] = []
@@ -88,9 +88,9 @@ final class SSHChannelScheduler {
         job.isSession && open.count >= sessionLimit && open.count(where: \.isSession) >= sessionLimit
     }
 
-    /// Handles the server's refusal to open a channel. Usually too many channels are open, so the job waits until
-    /// another job ends. If no channel is open, the server may still be cleaning up the last one, so the job retries a
-    /// few times.
+    /// Handles the server's refusal to open an SSH channel for a command or stream. Usually too many channels are open,
+    /// so the job waits until another job ends. If no channel is open, the server may still be cleaning up the previous
+    /// channel. In that case the job retries a few times.
     private func handleRefusal(_ job: any SSHChannelOperation, _ failure: LibSSH2Error, wakeUp: (TimeAmount) -> Void) {
         let sessions = open.count(where: \.isSession)
         guard sessions == 0 else {
@@ -105,7 +105,7 @@ final class SSHChannelScheduler {
         wakeUp(.milliseconds(10 << Int64(job.refusalCount)))
     }
 
-    /// Ends the pause that began when the server refused to open a channel.
+    /// Continues opening channels. The scheduler pauses for a short time after the server has refused a channel.
     func resume() { isPaused = false }
 
     private func pump(_ job: any SSHChannelOperation) throws(LibSSH2Error) -> Bool {

@@ -9,7 +9,8 @@ struct SSHConnectionRoute: Sendable {
     /// The event loop on which all work for the connection runs.
     let loop: any EventLoop
 
-    /// Opens a connection. `makeClient` creates its client on the event loop.
+    /// Opens a connection to the server. `makeClient` creates the object that exchanges bytes over this connection, and
+    /// is called on the event loop.
     func open<User: SSHTransportDelegate>(
         _ makeClient: @escaping @Sendable (any EventLoop) throws -> User
     ) async throws -> NIOLoopBound<User> {

@@ -9,14 +9,15 @@ import Musl
 import Glibc
 #endif
 
-/// Opens the connection under an SSH session: a TCP socket, or the pipes of a `ProxyCommand`.
+/// Opens the connection that carries an SSH session: a TCP socket, or the pipes of a `ProxyCommand`.
 struct SSHDialer<User: SSHTransportDelegate>: Sendable {
     let endpoint: SSHEndpoint
     let timeouts: SSHTimeouts
-    /// Creates the client of the connection, on the connection's event loop.
+    /// Creates the client: the object that exchanges bytes over the new connection. Called on the connection's event
+    /// loop.
     let makeClient: @Sendable (any EventLoop) throws -> User
 
-    /// Connects, and returns the client of the established connection.
+    /// Connects to the server, and returns the object that exchanges bytes over the new connection.
     func connect(on loop: any EventLoop) async throws -> NIOLoopBound<User> {
         do {
             let clients = ClientBox.makeEmptyBox(valueType: [ObjectIdentifier: User].self, eventLoop: loop)
@@ -33,8 +34,9 @@ struct SSHDialer<User: SSHTransportDelegate>: Sendable {
         }
     }
 
-    /// Holds the client of each connection attempt. A host name with several addresses has several attempts. The NIO
-    /// pipeline cannot hold the client: it drops its handlers if a busy server closes the channel at once.
+    /// Stores the client object of each connection attempt. A host name with several addresses causes several attempts.
+    /// The client cannot be looked up in the SwiftNIO pipeline instead. If a busy server closes the connection at once,
+    /// the pipeline has already dropped its handlers.
     private typealias ClientBox = NIOLoopBoundBox<[ObjectIdentifier: User]?>
 
     private func open(on loop: any EventLoop, clients: ClientBox) -> EventLoopFuture<any Channel> {
@@ -100,7 +102,8 @@ struct SSHDialer<User: SSHTransportDelegate>: Sendable {
         #if canImport(Darwin)
         return enabled.channelOption(.tcpOption(.init(rawValue: TCP_KEEPALIVE)), value: seconds)
         #else
-        // `TCP_USER_TIMEOUT` covers the case that keepalive misses: sent bytes that are never acknowledged.
+        // TCP keepalive detects a dead server only on an idle connection. So also set `TCP_USER_TIMEOUT`, which ends
+        // the connection if sent bytes are never acknowledged.
         return
             enabled
             .channelOption(.tcpOption(.init(rawValue: TCP_KEEPIDLE)), value: seconds)
@@ -161,7 +164,8 @@ struct SSHDialer<User: SSHTransportDelegate>: Sendable {
             : .unreachable(endpoint, reason: POSIXCalls.message(ofErrno: error.errnoCode))
     }
 
-    /// A name may have several addresses. Reports the last connection failure, or else the DNS failure.
+    /// Converts SwiftNIO's connection error to an SSH error. If several addresses of the host were tried, reports the
+    /// last failure. If no address was tried, reports the DNS failure.
     private func mapError(_ error: NIOConnectionError) -> any Error {
         if let last = error.connectionErrors.last { return mapError(last.error) }
         let resolver = error.dnsAError ?? error.dnsAAAAError

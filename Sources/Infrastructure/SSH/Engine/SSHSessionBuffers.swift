@@ -7,14 +7,15 @@ import NIOCore
 /// `outboundIsFull` first.
 ///
 /// Receiving returns "would block" when `inbound` is empty, even after the server has closed the connection. So libssh2
-/// sees no error, and the bytes that it has already received stay readable. The code that drives the session ends the
-/// remaining work.
+/// sees no error, and the bytes that it has already received stay readable. After a close, `SSHSessionDriver` itself
+/// ends the unfinished commands and streams.
 final class SSHSessionBuffers {
     private static let outboundLimit = 262_144
 
     private(set) var inbound = ByteBuffer()
     private var outbound = ByteBuffer()
-    /// Set before the session is freed. Sent bytes are then discarded, and libssh2 waits for nothing.
+    /// Set to true just before the SSH session is freed. Bytes that libssh2 sends are then discarded, and libssh2 does
+    /// not wait for replies from the server.
     var isDisconnected = false
 
     /// Parses a copy of the received bytes until the server's algorithms are known.
@@ -78,7 +79,8 @@ final class SSHSessionBuffers {
         return source.count
     }
 
-    /// Makes a libssh2 session read and write these buffers. The session must have this object as its context.
+    /// Makes a libssh2 session read and write these buffers instead of a socket. The session must have been created
+    /// with a pointer to this object as its callback context.
     static func attachCallbacks(to session: OpaquePointer) {
         evenkeel_set_receive_callback(session) { _, buffer, length, _, context in
             guard let buffer, let buffers = SSHSessionBuffers.from(context) else {

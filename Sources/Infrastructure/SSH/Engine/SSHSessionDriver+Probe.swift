@@ -3,13 +3,14 @@ import CLibSSH2
 import NIOCore
 
 extension SSHSessionDriver {
-    /// Probes the server after each `interval` without data. Closes the connection if no answer comes within three
-    /// intervals.
+    /// Checks that the server is alive after each `interval` without data from it. Closes the connection if no answer
+    /// comes within three intervals.
     ///
-    /// The probe opens a channel of an unknown type, which a live server must refuse (RFC 4254, section 5.1). Keepalive
-    /// requests are not used, because libssh2 never frees the memory of their replies.
+    /// The probe asks to open a channel of an unknown type. A live server must answer with a refusal (RFC 4254, section
+    /// 5.1). Keepalive requests are not used, because libssh2 never frees the memory of their replies.
     ///
-    /// - Parameter missed: the number of intervals for which a request to open a channel has been unanswered.
+    /// - Parameter missed: for how many intervals the server has not answered a request to open a channel for a
+    ///   command.
     func probe(every interval: Duration, missed: Int = 0) {
         let arrivalAtStart = lastArrival
         probeTask = loop.assumeIsolated().scheduleTask(in: TimeAmount(interval)) {
@@ -27,8 +28,8 @@ extension SSHSessionDriver {
 
     private func sendProbe(limit: Duration) {
         let answer = loop.makePromise(of: Void.self)
-        // The probe's result is not needed here. Any answer of the server updates `lastArrival`. A timeout closes the
-        // connection, and fails its commands and streams.
+        // Ignore the result of the liveness probe, because both outcomes are handled elsewhere. Any answer from the
+        // server updates `lastArrival`, which shows that the server is alive. A timeout closes the connection.
         answer.futureResult.whenComplete { _ in }
         let operation = SSHSetupOperation(answer) { session in
             switch session.openChannel("sign-of-life") {

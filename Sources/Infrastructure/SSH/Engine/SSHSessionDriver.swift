@@ -12,7 +12,8 @@ final class SSHSessionDriver: SSHTransportDelegate {
     /// Fulfilled when the transport is closed and the session freed.
     let closed: EventLoopPromise<Void>
     var noBannerError: () -> SSHError
-    /// Called once when the connection ends, before its operations and jobs fail.
+    /// Called once when the connection ends. The call comes before the unfinished logins, commands and streams get
+    /// their errors.
     var onEnd: (() -> Void)?
     let jobs: SSHChannelScheduler
     private var session: (any SSHChannelProvider)?
@@ -94,7 +95,7 @@ final class SSHSessionDriver: SSHTransportDelegate {
         drive()
     }
 
-    /// Fails one job. Other jobs continue.
+    /// Ends one remote command or stream with this error. The other commands and streams of the session continue.
     func stop(_ id: UInt64, _ error: any Error) {
         jobs.fail(id, error)
         drive()
@@ -128,8 +129,8 @@ final class SSHSessionDriver: SSHTransportDelegate {
 
     // MARK: The drive
 
-    /// Advances all operations and jobs as far as possible. If a callback calls this method again, that call only makes
-    /// the outer call run one more pass.
+    /// Advances the handshake, the login, and all commands and streams as far as possible. A callback may call this
+    /// method while it is already running. Such a nested call returns at once, and the outer call makes one more pass.
     func drive() {
         guard endError == nil, let session else { return }
         guard !isDriving else {
@@ -162,12 +163,15 @@ final class SSHSessionDriver: SSHTransportDelegate {
 
     private static let maxBytesBeforeBanner = 65_536
 
-    /// Only libssh2 sessions have setup operations. The `ssh` program does its own handshake and login.
+    /// Advances the first queued setup operation, such as the handshake or a login. Returns true if that operation has
+    /// finished. Only libssh2 sessions have such operations, because the `ssh` program does its own handshake and
+    /// login.
     private func advanceSetup(_ session: any SSHChannelProvider) -> Bool {
         guard let first = setup.first, let session = session as? LibSSH2Session, first.advance(session) else {
             return false
         }
-        // A callback may have closed the connection and emptied the queue.
+        // Remove the finished operation from the queue. The queue may already be empty, because the operation's
+        // callback may have closed the connection.
         if !setup.isEmpty { setup.removeFirst() }
         return true
     }

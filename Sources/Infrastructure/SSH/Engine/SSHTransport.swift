@@ -4,27 +4,28 @@ import NIOCore
 /// session's event loop.
 protocol SSHTransport: AnyObject {
     func send(_ bytes: ByteBuffer)
-    /// Closes the transport. The client is notified through `transportClosed`.
+    /// Closes the transport. Its `SSHTransportDelegate` is notified through `transportClosed`.
     func close()
 }
 
 /// Exchanges bytes with a server over an `SSHTransport`. Use it on one event loop only.
 protocol SSHTransportDelegate: AnyObject, SendableMetatype {
     var endpoint: SSHEndpoint { get }
-    /// The connection to the server. The code that delivers bytes to this client owns the transport. Nil after the
-    /// transport is gone.
+    /// The connection to the server. This object does not own the transport; the code that delivers the received bytes
+    /// owns it. Nil after the transport is gone.
     var transport: (any SSHTransport)? { get set }
     /// Returns the error to report if the transport closes before the server's banner.
     var noBannerError: () -> SSHError { get set }
-    /// Whether the transport asks for a pause in writing.
+    /// True while the transport cannot take more data, so that writing should pause.
     var isCongested: Bool { get set }
 
     /// Buffers bytes from the server. ``drive()`` processes them.
     func append(_ bytes: ByteBuffer)
     func drive()
-    /// Processes the bytes that were already received, then ends all work.
+    /// Called when the connection has closed. Processes the bytes that were already received, then ends all unfinished
+    /// commands and streams.
     func transportClosed(reason: String?)
-    /// Sends a disconnect message to the server and ends all work.
+    /// Sends a disconnect message to the server, and ends all unfinished commands and streams.
     func disconnect()
 }
 

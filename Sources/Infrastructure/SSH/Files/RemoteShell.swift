@@ -14,6 +14,8 @@ final class RemoteShell {
     private let output: AsyncThrowingStream<ByteBuffer, any Error>
     private var unread = ByteBuffer()
 
+    /// Starts `sh` on the server, and waits until the shell is ready.
+    ///
     /// - Parameters:
     ///   - variables: shell variables for all scripts.
     ///   - limit: the timeout for the shell's first reply.
@@ -30,13 +32,15 @@ final class RemoteShell {
 
     deinit { input.close(CancellationError()) }
 
-    /// Runs a script up to its first failing command.
+    /// Runs a script in the remote shell. The script stops at its first failing command.
     func run(_ script: String, within limit: Duration) async throws -> Reply {
         await input.write("(set -e; \(script)\n) 2>&1 </dev/null; printf ' %s\\0' $?\n")
         return try await reply(within: limit)
     }
 
-    /// - Parameter start: the time from which `limit` is counted.
+    /// Waits for the next reply of the shell, and returns the reply.
+    ///
+    /// - Parameter start: the time from which the timeout `limit` is counted.
     func reply(within limit: Duration, of start: NIODeadline = .now()) async throws -> Reply {
         while true {
             guard let text = unread.readNullTerminatedString() else {
@@ -84,7 +88,7 @@ struct RemoteShellInput: Sendable {
         let writable = connection.loop.makePromise(of: Void.self)
         connection.loop.execute { channel.value.write(bytes, writable) }
         await withTaskCancellationHandler {
-            // This future never fails.
+            // The future always succeeds, so no error is lost here.
             await tryOrLog { try await writable.futureResult.get() }
         } onCancel: {
             close(CancellationError())

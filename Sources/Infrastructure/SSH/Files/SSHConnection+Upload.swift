@@ -73,7 +73,8 @@ private struct FileUpload {
         )
         if present == ["other"] { throw SSHTransferError.notAFile }
         guard present == ["\(file.size)"], try await digest(of: "$target") == file.sha256 else { return false }
-        // Run `chmod` only if needed: it fails on another user's file, even if the mode is unchanged.
+        // Run `chmod` only if the mode differs. `chmod` fails on another user's file, even if the mode would stay the
+        // same.
         try await run(#"test "$(stat -L -c %a "$target")" = "$mode" || chmod "$mode" "$target""#)
         return true
     }
@@ -95,9 +96,9 @@ private struct FileUpload {
         throw SSHTransferError.noSpace(needed: needed, free: free * 1_024)
     }
 
-    /// Sends the file, starting at an offset.
+    /// Sends the local file to the server, starting at the byte offset `start`.
     ///
-    /// - Returns: the digest of the partial file on the server afterwards.
+    /// - Returns: the digest of the temporary (partial) file on the server after the transfer.
     private func push(from start: UInt64) async throws -> String {
         await shell.input.write(receiveScript(at: start))
         // Send no file data until the shell has confirmed that it has read the whole script. A shell reads ahead, and
@@ -120,14 +121,15 @@ private struct FileUpload {
         return try await digest(of: "$partial")
     }
 
-    /// A script that writes its input to the partial file, and prints the file's size every second.
+    /// Returns the script that receives an upload on the server. The script writes its input to a temporary (partial)
+    /// file, and prints the file's size every second.
     ///
-    /// The script writes at the offset instead of appending, because the script of an earlier, broken connection may
+    /// The script writes at `offset` instead of appending, because the script of an earlier, broken connection may
     /// still be writing. After a failure the script discards the remaining input, which the shell would otherwise run
     /// as commands.
     ///
     /// The script has two workarounds. It uses descriptor 3, because Bash 5.2 turns `1<>` into `0<>` inside `$(…)`. It
-    /// checks the size and `df`, because BusyBox's `head` does not report a full disk.
+    /// checks the file's size and `df`, because BusyBox's `head` does not report a full disk.
     private func receiveScript(at offset: UInt64) -> String {
         let seek = offset == 0 ? #": >"$partial""# : "dd bs=1 seek=\(offset) count=0 conv=notrunc </dev/null"
         return #"""
@@ -186,6 +188,8 @@ private struct FileUpload {
         return hash.finish().hexadecimal
     }
 
+    /// Runs a script on the server, and throws if the script fails.
+    ///
     /// - Returns: the script's output, split at whitespace.
     @discardableResult
     private func run(_ script: String, within limit: Duration? = nil) async throws -> [Substring] {
@@ -200,7 +204,8 @@ private struct FileUpload {
 }
 
 extension SSHTransferError {
-    /// Classifies a program's error message, which ends with the text of strerror(3).
+    /// Creates the matching error from the message of a failed remote command. Such a message ends with the text of
+    /// strerror(3), such as "No space left on device".
     fileprivate init(output: String, needed: UInt64) {
         let errorLine = output.split(separator: "\n").last { $0.contains(": ") } ?? ""
         let reason = errorLine.split(separator: ": ").last ?? "no reason"

@@ -6,7 +6,7 @@ package struct SSHTransferOptions: Sendable {
     package var bytesPerSecond: Int?
     /// The clock for the rate limit.
     package var clock: any Clock<Duration>
-    /// Called periodically, not on the event loop.
+    /// Called periodically with the progress of the upload. The call is not made on the event loop.
     package var onProgress: (@Sendable (SSHTransferProgress) -> Void)?
 
     package init(
@@ -32,7 +32,8 @@ package struct SSHTransferProgress: Sendable, Equatable {
 package enum SSHUploadResult: Sendable, Equatable {
     /// The target file already had the same content.
     case alreadyThere
-    /// `resumedAt` is the number of bytes that an earlier, interrupted upload had written.
+    /// The file was uploaded. `resumedAt` is the number of bytes that an earlier, interrupted upload had already
+    /// written.
     case uploaded(resumedAt: UInt64)
 }
 

@@ -12,7 +12,7 @@ final class JumpHostTransport: SSHStreamConsumer, SSHTransport {
         client.transport = self
     }
 
-    /// Opens the stream on the jump host's session.
+    /// Opens a stream to the target server through the SSH session of the jump host.
     func start(_ stream: SSHByteStream, on jump: SSHSessionDriver, limit: Duration) {
         self.stream = stream
         let timeout = SSHError.timedOut(client.endpoint, .connect, after: limit)
@@ -51,8 +51,8 @@ final class JumpHostTransport: SSHStreamConsumer, SSHTransport {
 }
 
 extension SSHConnection {
-    /// Connects to `endpoint` with this connection's server as the jump host, and returns the client of the new
-    /// connection.
+    /// Connects to `endpoint`, using the server of this connection as the jump host. Returns the object that
+    /// `makeClient` has created to use the new connection.
     func dial<User: SSHTransportDelegate>(
         _ endpoint: SSHEndpoint,
         timeouts: SSHTimeouts,

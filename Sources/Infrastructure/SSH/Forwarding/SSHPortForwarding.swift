@@ -56,7 +56,7 @@ extension SSHConnection {
         }
     }
 
-    /// Creates an empty set for the connections that a listener accepts.
+    /// Creates an empty set that tracks the local connections which a listening socket accepts.
     func makeConnectionSet() async throws -> NIOLoopBound<ForwardedConnections> {
         try await loop.submit { [loop] in NIOLoopBound(ForwardedConnections(), eventLoop: loop) }.get()
     }
@@ -84,7 +84,7 @@ extension SSHConnection {
     }
 }
 
-/// The open connections of one forwarding. Use it only on the event loop.
+/// The open connections of one forwarded port or socket. Use this class only on the event loop.
 final class ForwardedConnections {
     private var channels: [ObjectIdentifier: any Channel] = [:]
 
@@ -141,7 +141,7 @@ final class ForwardedSocket: ChannelInboundHandler, SSHStreamConsumer {
     func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
 
     private func setReading(_ isReading: Bool) {
-        // Ignore the error: the option does not matter for a closed channel.
+        // Ignore the error: the `autoRead` option does not matter if the channel is already closed.
         channel.setOption(.autoRead, value: isReading).whenFailure { logDropped($0) }
     }
 

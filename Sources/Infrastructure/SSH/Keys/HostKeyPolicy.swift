@@ -22,8 +22,10 @@ package enum HostKeyPolicy: Sendable {
         }
     }
 
-    /// - Parameter unknown: decides whether to trust a server that `known_hosts` does not list. The closure receives
-    ///   the error that it should throw to refuse the server.
+    /// Checks a server's host key against `known_hosts`, and throws unless the key is trusted.
+    ///
+    /// - Parameter unknown: decides whether to trust a server that `known_hosts` does not list. The closure receives an
+    ///   error, and throws that error to refuse the server.
     static func verify(
         _ key: SSHPublicKey,
         of endpoint: SSHEndpoint,

@@ -20,7 +20,10 @@ extension KnownHosts {
         let names: HostMatcher
         let key: SSHPublicKey
 
-        /// - Returns: nil for an unknown marker, missing fields, or a key that does not decode to its stated type.
+        /// Parses the fields of one `known_hosts` line.
+        ///
+        /// - Returns: nil if a field is missing, the `@` marker is unknown, or the key is not of the type that the line
+        ///   states.
         init?(fields: [Substring], location: String) {
             var fields = fields[...]
             var marker: Marker?
@@ -40,7 +43,8 @@ extension KnownHosts {
     }
 
     enum HostMatcher: Sendable {
-        /// `|1|salt|digest`: HMAC-SHA1 of the name, keyed with the salt.
+        /// A hashed host name, written as `|1|salt|digest`. The digest is the HMAC-SHA1 of the name, with the salt as
+        /// the key.
         case hashed(salt: [UInt8], digest: [UInt8])
         case patterns([HostPattern])
 
@@ -85,7 +89,8 @@ extension KnownHosts {
 
         var isPlain: Bool { !isNegated && !text.utf8.contains { $0 == UInt8(ascii: "*") || $0 == UInt8(ascii: "?") } }
 
-        /// `*` stands for any characters, `?` for one.
+        /// True if the host name matches this pattern. In the pattern, `*` stands for any number of characters, and `?`
+        /// for one character.
         func matches(_ name: String) -> Bool { WildcardPattern(text).matches(name) }
     }
 }

@@ -18,7 +18,7 @@ package struct KnownHosts: Sendable {
         case trusted
         /// The key is not listed. `listedTypes` are the types of any other keys of this host.
         case unknown(listedTypes: [String])
-        /// The host is listed with other keys of this type.
+        /// The key differs from the keys of the same type that `known_hosts` lists for this host.
         case mismatch(expected: [ListedKey])
         /// The key is marked `@revoked`.
         case revoked(ListedKey)
@@ -26,7 +26,7 @@ package struct KnownHosts: Sendable {
         case certificateAuthorityOnly(ListedKey)
     }
 
-    /// The name of the first file, for error messages.
+    /// The name of the first `known_hosts` file that was loaded, for error messages.
     package let source: String
     private var entries: [Entry] = []
     private var indexOfPlainNames: [String: [Int]] = [:]
@@ -91,7 +91,8 @@ package struct KnownHosts: Sendable {
         )
     }
 
-    /// The `known_hosts` lines of this server only, rewritten to use the host name without a port.
+    /// Returns the `known_hosts` lines that apply to this server. Each line is rewritten to use the host name without a
+    /// port.
     func lines(host: String, port: Int) -> [String] {
         allEntries(host: host, port: port).map { entry in
             (entry.marker.map { "\($0.rawValue) " } ?? "") + "\(host) \(entry.key.text)"

@@ -5,8 +5,10 @@ package final class KnownHostsFile: Sendable {
     package let path: String
     private let state: Mutex<(known: KnownHosts, added: Int)>
 
+    /// Loads the trusted keys from the `known_hosts` files.
+    ///
     /// - Parameters:
-    ///   - path: the file. If it does not exist, it is created for the first new server.
+    ///   - path: the file to which new keys are added. A missing file is created when the first key is added.
     ///   - others: additional, read-only files.
     /// - Throws: ``SSHError/fileUnreadable(path:reason:)`` for a file that exists and cannot be read.
     package init(_ path: String, others: [String] = []) throws(SSHError) {

@@ -14,18 +14,21 @@ final class LibSSH2AuthWorkaround {
     /// The algorithm name in front of the signature.
     private let signatureAlgorithm: [UInt8]
     private let keyBlob: [UInt8]
-    /// The buffer that libssh2 reads as the public key. At first the buffer holds only the corrected algorithm name, so
-    /// that libssh2 copies this name. `willAllocate` then puts the real key into the buffer.
+    /// The buffer that libssh2 reads as the public key. libssh2 copies the algorithm name from the start of this
+    /// buffer, so at first the buffer holds only the corrected name. Later, `willAllocate` puts the real key into the
+    /// buffer.
     private let memory: UnsafeMutableBufferPointer<UInt8>
     private var hasName = false
     private var packet: UnsafeMutableRawBufferPointer?
     private var signature: (address: UnsafeMutableRawPointer, bytes: [UInt8])?
 
+    /// Prepares the correct algorithm names for a login with this key. `banner` is the version line of the server.
+    ///
     /// - Returns: nil if libssh2 chooses the correct names by itself.
     init?(showing key: SSHPublicKey, to banner: String) {
         let plain =
             key.type.hasSuffix(SSHUserCertificate.suffix) ? key.type.dropLast(SSHUserCertificate.suffix.count) : nil
-        // libssh2 supports certificates of ECDSA keys since 1.10, so they need no patch.
+        // libssh2 supports certificates of ECDSA keys since version 1.10, so these certificates need no workaround.
         guard !LibSSH2.signsRSAWithSHA2, key.type == "ssh-rsa" || plain == "ssh-rsa" || plain == "ssh-ed25519" else {
             return nil
         }
@@ -44,22 +47,25 @@ final class LibSSH2AuthWorkaround {
 
     deinit { memory.deallocate() }
 
-    /// OpenSSH supports RSA signatures with SHA-2 since 7.2, and for certificates since 7.8.
+    /// Chooses the RSA signature algorithm from the server's version in `banner`. OpenSSH supports RSA with SHA-2 since
+    /// 7.2, and for certificates since 7.8. Older servers get `ssh-rsa`.
     private static func rsaAlgorithm(for banner: String, isCertificate: Bool) -> String {
         guard let start = banner.firstRange(of: "OpenSSH_") else { return "rsa-sha2-512" }
         let numbers = banner[start.upperBound...].split { !$0.isNumber }.prefix(2).compactMap { Int($0) }
         return numbers.lexicographicallyPrecedes([7, isCertificate ? 8 : 2]) ? "ssh-rsa" : "rsa-sha2-512"
     }
 
-    /// The public key to pass to libssh2. From the second call of libssh2's login function on, the key's length is 0.
-    /// This makes libssh2 reallocate the packet before adding the signature, which reveals the packet's address to
-    /// `didReallocate`.
+    /// The public key to pass to libssh2's login function, which is called several times for one login. From the second
+    /// call on, the key is passed with length 0.
+    ///
+    /// This trick makes libssh2 reallocate the login packet before it adds the signature. `didReallocate` then learns
+    /// the packet's address, which is needed to correct the packet.
     var key: UnsafeBufferPointer<UInt8> {
         UnsafeBufferPointer(start: memory.baseAddress, count: hasName ? 0 : keyBlob.count)
     }
 
-    /// The signature length to report to libssh2, adjusted so that the packet has the right size for the corrected
-    /// name.
+    /// Returns the signature length to report to libssh2. The length is adjusted so that the login packet has exactly
+    /// enough room for the corrected algorithm name.
     func length(of bytes: [UInt8], at address: UnsafeMutablePointer<UInt8>) -> Int {
         signature = (UnsafeMutableRawPointer(address), bytes)
         return bytes.count - algorithm.count + signatureAlgorithm.count
@@ -93,7 +99,7 @@ final class LibSSH2AuthWorkaround {
     }
 }
 
-/// Allocator callbacks for libssh2 that report each call to the session's `LibSSH2AuthAlgorithmWorkaround`.
+/// Allocator callbacks for libssh2 that report each call to the session's `LibSSH2AuthWorkaround`.
 enum LibSSH2AllocatorHooks {
     typealias Address = UnsafeMutableRawPointer
     typealias Context = UnsafeMutablePointer<Address?>?

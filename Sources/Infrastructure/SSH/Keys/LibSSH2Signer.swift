@@ -4,13 +4,14 @@ import CLibSSH2
 protocol LibSSH2Signer: AnyObject {
     /// The public key or certificate that is sent to the server.
     var offeredKey: SSHPublicKey { get }
-    /// Signs the bytes. The result has no algorithm name in front.
+    /// Signs the bytes. Returns the bare signature, without the algorithm name that SSH puts in front of a signature.
     ///
     /// - Returns: `.wouldBlock` until the signature is ready. libssh2 then calls again with the same bytes.
     func sign(_ data: UnsafeRawBufferPointer) -> NonBlockingResult<[UInt8]>
 }
 
-/// The context pointer through which the C callback finds its signer.
+/// The context that is passed to libssh2's C callback for signing, so that the callback can find the Swift object that
+/// signs.
 private final class LibSSH2SignerContext {
     let signer: any LibSSH2Signer
     let patch: LibSSH2AuthWorkaround?
@@ -20,9 +21,10 @@ private final class LibSSH2SignerContext {
 }
 
 extension LibSSH2Signer {
-    /// Advances the login of `user` with this key, without blocking.
+    /// Starts or continues the login of `user` with this key, without blocking.
     ///
-    /// - Parameter draft: corrects the algorithm names. Nil if libssh2 needs no correction.
+    /// - Parameter draft: the workaround that corrects the algorithm names in the login packet of old libssh2 versions.
+    ///   Nil if libssh2 needs no correction.
     func authenticate(_ user: String, _ session: OpaquePointer, _ draft: LibSSH2AuthWorkaround?) -> CInt {
         guard let draft else {
             return offeredKey.blob.withUnsafeBufferPointer {

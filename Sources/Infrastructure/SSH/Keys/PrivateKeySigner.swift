@@ -7,8 +7,10 @@ struct SSHSigningKey: Sendable {
     private let algorithm: SigningKey.Algorithm
     private let key: SigningKey
 
-    /// - Parameter section: the unencrypted private section of an OpenSSH key: a check number twice, the key type, the
-    ///   key's fields and a comment (PROTOCOL.key in the OpenSSH sources).
+    /// Parses a private key in OpenSSH format.
+    ///
+    /// - Parameter section: the unencrypted private section of the key file. It holds a check number twice, the key
+    ///   type, the key's fields and a comment (PROTOCOL.key in the OpenSSH sources).
     init?(section: [UInt8]) {
         var reader = SSHWireReader(section)
         guard let check = reader.uint32(), check == reader.uint32(), let type = reader.string() else { return nil }
@@ -40,7 +42,8 @@ struct SSHSigningKey: Sendable {
         self.key = key
     }
 
-    /// Reads an `mpint` and pads it with leading zeros to `count` bytes. Empty if it is too long.
+    /// Reads a big integer (SSH type `mpint`), and pads the integer with leading zeros to `count` bytes. Returns an
+    /// empty array if the integer is too long.
     private static func scalar(_ reader: inout SSHWireReader, _ count: Int) -> [UInt8] {
         let digits = (reader.string() ?? []).drop { $0 == 0 }
         return digits.count <= count ? [UInt8](repeating: 0, count: count - digits.count) + digits : []
@@ -65,7 +68,9 @@ final class PrivateKeySigner: LibSSH2Signer {
     let offeredKey: SSHPublicKey
     private let secret: SSHSigningKey
 
-    /// - Parameter offeredKey: the public key, or a certificate for that key.
+    /// Creates a signer that signs with the private key `secret`.
+    ///
+    /// - Parameter offeredKey: the public key that is sent to the server, or a certificate for that key.
     init(_ offeredKey: SSHPublicKey, _ secret: SSHSigningKey) {
         self.offeredKey = offeredKey
         self.secret = secret

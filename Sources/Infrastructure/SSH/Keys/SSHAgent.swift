@@ -22,8 +22,9 @@ extension SSHPublicKey {
 }
 
 extension SSHPrivateKey {
-    /// Returns the public key for an identity file. The file may contain a private key or a public key; otherwise its
-    /// `.pub` file is read. The private key file may be missing if an SSH agent holds the key.
+    /// Returns the public key for an SSH identity file, which may contain a private key or a public key. If the file
+    /// does not reveal the public key, the `.pub` file next to it is read. The private key file may be missing if an
+    /// SSH agent holds the key.
     package static func publicKey(of path: String) -> SSHPublicKey? {
         if let key = tryOrLog({ try publicInfo(path).publicKey }) { return key }
         for file in [path, path + ".pub"] {

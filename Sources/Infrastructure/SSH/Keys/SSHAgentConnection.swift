@@ -48,6 +48,8 @@ final class SSHAgentConnection: ChannelInboundHandler {
     private var pendingRequests: Deque<EventLoopPromise<ByteBuffer>> = []
     private var inbound = ByteBuffer()
 
+    /// Connects to the SSH agent at the socket `path`.
+    ///
     /// - Parameter limit: the connect timeout.
     static func open(
         _ path: String,
@@ -92,7 +94,9 @@ final class SSHAgentConnection: ChannelInboundHandler {
         }
     }
 
-    /// - Returns: the signature without the name of its algorithm, as libssh2 wants it.
+    /// Asks the SSH agent to sign `data` with this key.
+    ///
+    /// - Returns: the signature without the name of its algorithm, which is the form that libssh2 expects.
     func sign(_ data: ByteBuffer, with key: SSHPublicKey) -> EventLoopFuture<[UInt8]>? {
         let answer = request(Message.signRequest) { message in
             message.writeSSHString(ByteBuffer(bytes: key.blob))

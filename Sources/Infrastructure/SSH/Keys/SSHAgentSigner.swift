@@ -18,6 +18,8 @@ final class SSHAgentSigner: LibSSH2Signer {
     private let onSigned: () -> Void
     private var state = State.idle
 
+    /// Creates a signer that uses one key of an SSH agent.
+    ///
     /// - Parameters:
     ///   - certificate: sent to the server instead of the plain key.
     ///   - onSigned: called when the agent has answered, so that the login can continue.

@@ -16,7 +16,10 @@ final class SSHAuthenticator {
             self = .key(key, PrivateKeySigner(publicKey, secret))
         }
 
-        /// - Returns: nil if the certificate is for another key, or only libssh2 can sign with the key.
+        /// Creates a login candidate from a certificate and its private key.
+        ///
+        /// - Returns: nil if the certificate is for another key. Also nil if Evenkeel cannot sign with the key itself,
+        ///   and needs libssh2 to do so.
         init?(_ certificate: SSHUserCertificate, for key: SSHPrivateKey) {
             guard key.publicKey == certificate.subject, let secret = key.secret else { return nil }
             self = .key(key, PrivateKeySigner(certificate.certificate, secret))
@@ -29,6 +32,8 @@ final class SSHAuthenticator {
     private var next = 0
     private var undecryptedKey: SSHPrivateKey?
 
+    /// Prepares a login that tries the keys in `candidates` in order.
+    ///
     /// - Parameter notes: descriptions of credentials that could not be tried, for the error message.
     init(endpoint: SSHEndpoint, candidates: [CandidateKey], notes: [String]) {
         self.endpoint = endpoint

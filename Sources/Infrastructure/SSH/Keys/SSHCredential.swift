@@ -13,7 +13,7 @@ package enum SSHCredential: Sendable, Hashable {
     case certificateFile(path: String)
 }
 
-/// SSH credentials, sorted by kind, after their files were read.
+/// SSH credentials whose files have been read, grouped into agents, keys and certificates.
 struct LoadedSSHCredentials: Sendable {
     var agents: [(socket: String, only: [SSHPublicKey]?)] = []
     var keys: [SSHPrivateKey] = []
@@ -21,8 +21,10 @@ struct LoadedSSHCredentials: Sendable {
     /// Descriptions of credentials that cannot be used, for error messages.
     var notes: [String] = []
 
-    /// - Throws: the error of an unusable key, but only if no other key or agent is left. Otherwise the error is added
-    ///   to `notes`.
+    /// Reads the key files and certificate files of the credentials.
+    ///
+    /// - Throws: the error of an unusable key file, but only if there is no other key and no agent. Otherwise the error
+    ///   is added to `notes`.
     init(_ credentials: [SSHCredential]) throws(SSHError) {
         var failures: [SSHError] = []
         for credential in credentials {

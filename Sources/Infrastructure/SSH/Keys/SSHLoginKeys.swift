@@ -7,7 +7,8 @@ struct SSHLoginKeys: Sendable {
     private struct ConnectedAgent: Sendable {
         let connection: NIOLoopBound<SSHAgentConnection>
         var allKeys: [SSHAgentKey] = []
-        /// The keys that may be offered without a certificate file, in order.
+        /// The agent's keys that may be offered to the server as they are, without a separate certificate file. The
+        /// keys are tried in this order.
         var offeredKeys: [SSHAgentKey] = []
     }
 

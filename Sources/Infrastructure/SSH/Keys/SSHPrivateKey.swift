@@ -16,7 +16,8 @@ package struct SSHPrivateKey: Sendable, Hashable {
     /// The public key. The OpenSSH format stores it unencrypted, even in an encrypted file.
     let publicKey: SSHPublicKey?
     let isEncrypted: Bool
-    /// The parsed private key. Nil if only libssh2 can sign with this key.
+    /// The parsed private key. Nil if Evenkeel cannot sign with this key itself, so that libssh2 must read the key and
+    /// sign.
     let secret: SSHSigningKey?
 
     package static func == (left: SSHPrivateKey, right: SSHPrivateKey) -> Bool {
@@ -87,8 +88,8 @@ package struct SSHPrivateKey: Sendable, Hashable {
         var secret: SSHSigningKey?
     }
 
-    /// OpenSSH's own format: magic, cipher, key derivation, its options, number of keys, public key, private part
-    /// (PROTOCOL.key in the OpenSSH sources).
+    /// Parses a private key in OpenSSH's own format (PROTOCOL.key in the OpenSSH sources). The fields are: magic
+    /// string, cipher, key derivation function, options of that function, number of keys, public key, private part.
     private static func parseOpenSSH(_ lines: [Substring], _ passphrase: String?) -> ParsedKey? {
         let body = lines.filter { !$0.hasPrefix("-") }.joined()
         guard let data = Data(base64Encoded: body) else { return nil }

@@ -13,7 +13,9 @@ package struct SSHPublicKey: Sendable, Hashable {
     /// The whole key in wire format.
     package let blob: [UInt8]
 
-    /// - Returns: nil when the bytes do not begin with a key type.
+    /// Creates a key from its bytes in SSH wire format.
+    ///
+    /// - Returns: nil if the bytes do not begin with a key type.
     package init?(blob: [UInt8]) {
         var reader = SSHWireReader(blob)
         guard let name = reader.string(), !name.isEmpty else { return nil }

@@ -7,6 +7,8 @@ struct SSHUserCertificate: Sendable, Hashable {
     /// The public key that is certified.
     let subject: SSHPublicKey
 
+    /// Parses a user certificate.
+    ///
     /// - Returns: nil for a plain key, a host certificate, or an unsupported key type.
     init?(_ key: SSHPublicKey) {
         guard key.type.hasSuffix(Self.suffix) else { return nil }
@@ -30,6 +32,8 @@ struct SSHUserCertificate: Sendable, Hashable {
         (certificate, self.subject) = (key, subject)
     }
 
+    /// Reads a user certificate from a file.
+    ///
     /// - Parameter path: a file with one line, as `ssh-keygen -s` writes it.
     init?(path: String) {
         guard let bytes = tryOrLog({ try POSIXCalls.contents(ofFile: path, limit: 65_536) }) else { return nil }

@@ -3,7 +3,7 @@ import CLibSSH2
 import NIOCore
 
 struct ControlMasterChannel: SessionChannel {
-    /// The number of bytes that the server may send before this side reads them.
+    /// The size of the SSH flow-control window: how many unread bytes the server may send to Evenkeel.
     static let windowSize = 2 * 1_024 * 1_024
     static let maxPacketBytes = 32_768
 
@@ -13,12 +13,12 @@ struct ControlMasterChannel: SessionChannel {
     /// The protocol state of the channel.
     final class State {
         let id: UInt32
-        /// The server's number for the channel.
+        /// The ID that the server has given to this channel.
         private(set) var remoteID: UInt32 = 0
         private(set) var isOpen = false
         /// The server's reason for refusing to open the channel. Nil if it did not refuse.
         private(set) var openFailureReason: String?
-        /// The number of bytes that the server accepts now.
+        /// The SSH flow-control window of the server: how many more bytes may be sent to the server now.
         fileprivate var remoteWindow = 0
         fileprivate var remoteMaxPacketBytes = 0
         fileprivate var received = [CommandOutputStream.output: ByteBuffer(), .errors: ByteBuffer()]
@@ -200,7 +200,8 @@ extension ControlMasterChannel.State {
         if !isAbandoned { received[stream]?.writeImmutableBuffer(bytes) }
     }
 
-    /// Handles a channel request: the command's exit status, or a keepalive, for which any reply is enough.
+    /// Handles a channel request from the server. The request is either the command's exit status or a keepalive. For a
+    /// keepalive, any reply is enough.
     private func handleRequest(_ message: inout ByteBuffer, on session: ControlMasterSession) -> Bool {
         guard let kind = message.readSSHString().map({ String(buffer: $0) }),
             let wantsAnswer = message.readInteger(as: UInt8.self)

@@ -77,7 +77,7 @@ final class ControlMasterSession: SSHChannelProvider {
 
     func forget(_ channel: ControlMasterChannel.State) { channels[channel.id] = nil }
 
-    /// No message is needed: the ControlMaster notices that its socket is closed.
+    /// Does nothing. No disconnect message is needed, because the ControlMaster notices when its socket is closed.
     func disconnect() {}
 
     // MARK: Messages
@@ -143,6 +143,6 @@ final class ControlMasterSession: SSHChannelProvider {
         failure = LibSSH2Error(code: LIBSSH2_ERROR_PROTO, message: "the program ssh sent \(reason)")
     }
 
-    /// - Throws: the protocol error that broke the session.
+    /// Throws the protocol error that broke the session, if there was one.
     func throwIfFailed() throws(LibSSH2Error) { if let failure { throw failure } }
 }

@@ -1,8 +1,9 @@
 import NIOCore
 import NIOPosix
 
-/// An SSH agent (draft-miller-ssh-agent) that serves the keys of one login to the `ssh` program, on a private socket.
-/// So `ssh` needs no key file or passphrase, and tries the same keys in the same order as libssh2.
+/// An SSH agent (draft-miller-ssh-agent) inside Evenkeel that offers the keys of one login to the `ssh` program, on a
+/// private socket. With this agent, `ssh` needs no key file or passphrase. `ssh` also tries the same keys in the same
+/// order as libssh2 does.
 final class EmbeddedSSHAgent {
     private var candidates: [SSHAuthenticator.CandidateKey] = []
     private let notes: [String]
@@ -35,9 +36,11 @@ final class EmbeddedSSHAgent {
         candidates.compactMap { candidate in candidate.signer.map { ($0, candidate.text) } }
     }
 
-    /// Answers the requests whose signatures have arrived.
+    /// Answers the requests of `ssh` that were waiting for a signature, if the signature is ready now.
     private func answerPendingRequests() { for connection in connections.values { connection.answerAll() } }
 
+    /// Makes the agent listen on a Unix socket at `path`.
+    ///
     /// - Returns: the listening socket.
     static func listen(
         _ agent: NIOLoopBound<EmbeddedSSHAgent>,
@@ -57,7 +60,9 @@ final class EmbeddedSSHAgent {
 
     fileprivate func forget(_ connection: SSHAgentRequestHandler) { connections[ObjectIdentifier(connection)] = nil }
 
-    /// - Returns: nil while a signature is being made.
+    /// Returns the agent's answer to one request of the `ssh` program.
+    ///
+    /// - Returns: nil if the requested signature is not ready yet.
     fileprivate func answer(_ request: ByteBuffer) -> ByteBuffer? {
         var request = request
         var answer = ByteBuffer()

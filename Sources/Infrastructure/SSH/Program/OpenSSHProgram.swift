@@ -11,14 +11,14 @@ package struct OpenSSHProgram: Sendable, Hashable {
 
     package init(path: String) { self.path = path }
 
-    /// The first `ssh` in `PATH`; nil where there is none.
+    /// The first `ssh` program in `PATH`. Nil if `ssh` is not installed.
     package static var installed: OpenSSHProgram? {
         let folders = POSIXCalls.environmentVariable("PATH") ?? "/usr/local/bin:/usr/bin:/bin"
         return folders.split(separator: ":").lazy.map { "\($0)/ssh" }.first(where: POSIXCalls.isExecutable)
             .map(OpenSSHProgram.init)
     }
 
-    /// The version of the installed program; nil where there is none.
+    /// The version of the installed `ssh` program. Nil if `ssh` is not installed.
     static let installedVersion: String? = installed.flatMap { program in
         let version = LocalShellCommand.standardError(of: "\(program.quotedPath) -V").prefix {
             $0 != "," && !$0.isNewline

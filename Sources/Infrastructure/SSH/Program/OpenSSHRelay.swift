@@ -11,7 +11,8 @@ final class OpenSSHRelay: SSHTransportDelegate {
     let loop: any EventLoop
     weak var transport: (any SSHTransport)?
     var noBannerError: () -> SSHError
-    /// The relay ignores this flag, because the flow control of the SSH channels already limits how much `ssh` writes.
+    /// True if the connection to the server cannot take more data now. The relay ignores this flag, because the flow
+    /// control of the SSH channels already limits how much `ssh` writes.
     var isCongested = false
     /// Fulfilled when `ssh` has exited.
     let ended: EventLoopPromise<Void>
@@ -54,7 +55,8 @@ final class OpenSSHRelay: SSHTransportDelegate {
         bufferedBytes = ByteBuffer()
     }
 
-    /// Closes the input of `ssh`, which then prints its error and exits.
+    /// Called when the connection to the server has closed. Closes the input of `ssh`, which then prints its error and
+    /// exits.
     func transportClosed(reason: String?) {
         guard !isTransportClosed else { return }
         isTransportClosed = true

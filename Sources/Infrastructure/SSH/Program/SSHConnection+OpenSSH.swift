@@ -40,7 +40,7 @@ extension SSHConnection {
         defer { listener.close(promise: nil) }
         let relay = try await route.open { loop in
             let relay = OpenSSHRelay(endpoint, on: loop) { key in
-                // `ssh` checks host certificates itself.
+                // Skip Evenkeel's own check for a host certificate: the `ssh` program checks host certificates itself.
                 guard !key.type.hasSuffix(SSHUserCertificate.suffix) else { return }
                 try hostKeys.verify(key, of: endpoint)
                 try files.write(hostKeys.knownHosts, about: endpoint)

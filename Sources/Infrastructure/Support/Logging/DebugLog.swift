@@ -20,7 +20,8 @@ package enum DebugLog {
         logger.debug("\(event)", error: error, metadata: metadata, source: component)
     }
 
-    /// Logs an error that the program does not report. A cancellation is not logged, because it is not a failure.
+    /// Writes an error that Evenkeel does not show to the user to the debug log. A cancellation is not logged, because
+    /// it is not a failure.
     package static func dropped(_ error: any Error, file: String = #fileID, line: UInt = #line) {
         guard logger.logLevel <= .debug, !(error is CancellationError) else { return }
         record("error", "dropped", ["at": "\(file):\(line)"], error: error)

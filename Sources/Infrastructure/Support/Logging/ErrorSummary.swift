@@ -1,6 +1,7 @@
 import Foundation
 
-/// Describes an error for the debug log by its type, its enum case, its numbers and its file.
+/// Describes an error for the debug log. The description has only the error's type, its enum case, and any numbers or
+/// file name that the error carries.
 ///
 /// All other text is left out, because an error message can quote a URL, a response body or the output of a script.
 enum ErrorSummary {
@@ -16,7 +17,8 @@ enum ErrorSummary {
     }
 
     private static func enumCase(of value: Any) -> String {
-        // The description of a case without a payload is a constant.
+        // An enum case without associated values is described by a constant text. That text contains no secret, so it
+        // is safe to log.
         guard let (name, payload) = Mirror(reflecting: value).children.first else { return "\(value)" }
         let mirror = Mirror(reflecting: payload)
         return (name ?? "") + (mirror.displayStyle == .tuple ? details(mirror.children) : details([(nil, payload)]))
@@ -32,7 +34,7 @@ enum ErrorSummary {
         return parts.isEmpty ? "" : "(\(parts.joined(separator: ", ")))"
     }
 
-    /// Nil if the value can contain a secret.
+    /// Returns the value as text for the debug log. Nil if the value could contain a secret, as any string could.
     private static func safeText(of value: Any) -> String? {
         let mirror = Mirror(reflecting: value)
         if mirror.displayStyle == .optional { return mirror.children.first.flatMap { safeText(of: $0.value) } }

@@ -9,15 +9,15 @@ package struct LogDestination: Sendable {
     private var descriptors: [Int32] = []
     private var arguments: [String] = []
 
-    /// Nil if the debug log is off.
+    /// The active destination of the debug log. Nil if the debug log is off.
     package static var current: LogDestination? { active.withLock { $0 } }
 
     /// The options that make a child process log to the same destination. Empty if the debug log is off.
     package static var childArguments: [String] { current?.arguments ?? [] }
 
-    /// Opens `file` for appending. A new file gets mode 0600.
+    /// Creates the destination of the debug log, and opens `file` for appending. A new file gets mode 0600.
     ///
-    /// - Throws: `Objection` if the file cannot be opened.
+    /// - Throws: `UserError` if the file cannot be opened.
     package init(standardError: Bool, file: String?) throws {
         if standardError {
             descriptors.append(STDERR_FILENO)
@@ -33,7 +33,7 @@ package struct LogDestination: Sendable {
             )
         }
         descriptors.append(descriptor)
-        // A child process can have another working directory.
+        // Pass an absolute path, because a child process can have another working directory.
         arguments.append("--log-file=\(URL(fileURLWithPath: file).path)")
     }
 

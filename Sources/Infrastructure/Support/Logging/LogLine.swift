@@ -8,7 +8,8 @@ package struct LogLine {
     var event: String
     var fields: [String: String]
 
-    /// The order of the fields. Other keys come first, in alphabetical order.
+    /// The order in which these keys appear in a log line. Keys that are not in this list come first, in alphabetical
+    /// order.
     private static let keyOrder = [
         "node", "step", "purpose", "method", "server", "path", "status", "exit", "attempt", "delay", "duration",
         "reason", "at", "error",

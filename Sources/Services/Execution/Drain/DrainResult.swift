@@ -8,12 +8,14 @@ package struct DrainResult: Encodable, Sendable {
     var node: String
     /// The removed pods, in the order in which they disappeared.
     var podsGone: [String]
-    /// The pods that were deleted in spite of their PDBs, because the user had allowed that with a waiver.
+    /// The pods that were deleted in spite of their PDBs. The user had allowed this with a waiver (an explicit
+    /// acceptance of the risk).
     var podsDeleted: [String]
     /// The number of eviction requests that the API refused temporarily.
     var refusals: Int
     var seconds: Double
-    /// The orchestrator's words for pods, PDBs and so on.
+    /// The words that the orchestrator uses for pods, PDBs and so on in messages. For example, Docker Swarm calls a pod
+    /// a task.
     private let terms: OrchestratorWording
 
     private enum CodingKeys: CodingKey {
@@ -35,7 +37,9 @@ package struct DrainResult: Encodable, Sendable {
         seconds = (events.last?.at ?? start).since(start).seconds
     }
 
-    /// - Parameter command: the command that uncordons the node.
+    /// Returns a summary of the drain for the user.
+    ///
+    /// - Parameter command: the command that the user can run to uncordon the node.
     package func text(_ command: String) -> String {
         let deleted =
             podsDeleted.isEmpty ? "" : ", \(podsDeleted.count) of them deleted past their \(terms.limit)s by waivers"

@@ -2,12 +2,12 @@ import BackendAPI
 package import ClusterModel
 import Planning
 
-/// Wraps a cluster's API for a manual drain. The node is cordoned in the user's name instead of a run's, and stays
-/// cordoned after the drain. A node that is already cordoned is drained too.
+/// Wraps a cluster's API for a manual drain. The cordon is recorded as made by the user, not by a run, and the node
+/// stays cordoned after the drain. A node that is already cordoned is drained too.
 struct ManualDrainClient: ClusterMaintenanceAPI {
     let base: any ClusterMaintenanceAPI
     let node: String
-    /// The user in whose name the node is cordoned.
+    /// The user who is recorded as having cordoned the node.
     let user: String
     /// True if the node was cordoned before the drain.
     let wasCordoned: Bool

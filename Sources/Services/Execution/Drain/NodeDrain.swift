@@ -5,7 +5,8 @@ package import Planning
 package import Rollout
 package import Support
 
-/// The drain of one node as a run of its own: one wave with one node, and no playbook steps.
+/// A manual drain of one node. The drain is executed as a small run that has one wave with one node, and no playbook
+/// steps.
 package struct NodeDrain: Sendable {
     package let record: RunRecord
     /// The input for the run's state machine.
@@ -14,6 +15,8 @@ package struct NodeDrain: Sendable {
     private let plan: Plan
     private let timeout: Duration
 
+    /// Prepares the drain of `node`.
+    ///
     /// - Parameters:
     ///   - record: created by ``RunRecord/init(drainOf:_:cluster:by:process:at:)`` from the same plan.
     ///   - timeout: the timeout for all pods to leave the node and to run elsewhere.
@@ -31,7 +34,9 @@ package struct NodeDrain: Sendable {
         )
     }
 
-    /// - Parameter wasCordoned: true if the node was already cordoned. It then stays cordoned.
+    /// Returns the executor that performs the drain.
+    ///
+    /// - Parameter wasCordoned: true if the node was already cordoned before the drain. Such a node stays cordoned.
     package func run(
         on control: any ClusterMaintenanceAPI,
         journal: any RunJournal,
@@ -80,8 +85,8 @@ extension RunRecord {
     ) throws {
         let moment = "\(now)".prefix(19).filter { $0.isNumber }
         var plan = plan
-        // If a PDB blocks the drain for now, the plan has no wave. Add a wave with the node anyway, because the history
-        // of a run only covers the nodes in its waves.
+        // The plan has no wave if a PDB blocks the drain at the moment. Add a wave with the node anyway. Otherwise the
+        // node would be missing from the run's history, which lists only the nodes of the waves.
         if plan.waves.isEmpty { plan.waves = [plan.wave(emptying: node)] }
         self.init(
             id: "drain-\(node)-\(moment)-\(process)",

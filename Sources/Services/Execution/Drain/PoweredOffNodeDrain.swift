@@ -16,10 +16,12 @@ package struct PoweredOffNodeDrain: Sendable {
     private let record: RunRecord
     private let time: any WallClock
 
+    /// Prepares the drain of a powered-off node.
+    ///
     /// - Parameters:
     ///   - control: removes the pods from the node.
     ///   - proof: a description of the evidence that the machine is off.
-    ///   - cluster: the name of the cluster in the record.
+    ///   - cluster: the name of the cluster in the record of the run.
     ///   - person: the user who cordons the node, as `USER@HOST`.
     package init(
         _ node: Node,
@@ -46,9 +48,11 @@ package struct PoweredOffNodeDrain: Sendable {
         record = try RunRecord(drainOf: node.name, plan, cluster: cluster, by: person, process: process, at: time.now)
     }
 
+    /// Performs the drain, and records it in the journal.
+    ///
     /// - Parameters:
     ///   - shouldContinue: called every second while the pods are removed. Returning false ends the drain.
-    ///   - note: receives the member that was removed from etcd.
+    ///   - note: receives a message if the node's etcd member was removed.
     /// - Throws: ``PoweredOffNodeDrainError`` if the drain was ended early, and errors from the backend and the
     ///   journal.
     package func run(
@@ -82,6 +86,8 @@ package struct PoweredOffNodeDrain: Sendable {
 
     private func write(_ event: RunEvent) async throws { try await journal.record(event, run: record.id, at: time.now) }
 
+    /// Cordons the powered-off node, and removes its pods.
+    ///
     /// - Returns: the pods that were removed.
     private func empty(while shouldContinue: () async throws -> Bool) async throws -> [Pod] {
         if case .cordoned = try await backend.cordon(node: node.name, owner: record.startedBy) {

@@ -38,8 +38,8 @@ extension RunExecutor {
     }
 
     func takeLease() async throws {
-        // During a takeover, wait a little longer than the Lease duration. If the previous Evenkeel process has
-        // crashed, its Lease stays held until it expires.
+        // When this process takes a run over from another computer, it waits for the Lease a little longer than the
+        // Lease duration. If the previous Evenkeel process has crashed, its Lease becomes free only when it expires.
         let end = time.now + setup.leaseDuration + .seconds(5)
         while true {
             let outcome = try await control.acquireLease(holder: setup.holder, duration: setup.leaseDuration)
@@ -51,8 +51,9 @@ extension RunExecutor {
         }
     }
 
-    /// Reads the fencing token, which is the time at which this process acquired the Lease. After a takeover, the nodes
-    /// use the token to distinguish this process from the previous one.
+    /// Reads the fencing token, which is the time at which this process acquired the Lease. The token is sent to the
+    /// nodes with the playbook scripts. A node can then reject the scripts of an earlier Lease holder, whose token is
+    /// smaller.
     private func readToken() async {
         leaseConfirmedAt = time.now
         token = await tryOrLog { try await control.leaseAcquireTime() }?.milliseconds
@@ -70,8 +71,8 @@ extension RunExecutor {
         case .released:
             if stateMachine.isIdle(at: time.now, for: .zero) { return true }
             if stateMachine.stopReason != nil {
-                // The run is stopping while it does not hold the Lease, so stop saving its state in the cluster. It has
-                // left no work in progress that another computer would have to take over.
+                // The run is stopping and does not hold the Lease, so stop saving the run's state in the cluster. The
+                // saved state lets another computer finish work in progress, and this run has none.
                 stateWriter = nil
                 return true
             }
@@ -89,8 +90,8 @@ extension RunExecutor {
 
     /// Renews the Lease three times per Lease duration. The run stops at once if another process holds the Lease.
     ///
-    /// The run continues while the API is unreachable. That is safe, because the run confirms the Lease before each
-    /// write.
+    /// If a renewal fails because the API is unreachable, the run continues. That is safe, because the run confirms
+    /// that it holds the Lease before each write.
     func renewLeaseRepeatedly() async throws {
         var unreachableSince: Instant?
         while true {

@@ -4,7 +4,8 @@ import Rollout
 
 /// Handles nodes whose machine is powered off.
 extension RunExecutor {
-    /// Removes the pods from a powered-off node. Returns no event if the run cancels the removal before it is complete.
+    /// Removes the pods from a powered-off node, and returns the events for the journal. The result is empty if the run
+    /// cancels the removal before it is complete.
     func evacuate(_ node: String) async throws -> [RunEvent] {
         guard let deadNodes else {
             let reason = "its machine is off, and this cluster's dead nodes cannot be emptied from here"

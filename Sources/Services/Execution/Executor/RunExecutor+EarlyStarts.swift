@@ -2,10 +2,10 @@ import ClusterModel
 import Planning
 import Rollout
 
-/// Starts nodes of later waves early, while other nodes are still in maintenance.
+/// Starts the maintenance of nodes before their planned wave, while nodes of an earlier wave are still in maintenance.
 extension RunExecutor {
-    /// Starts those candidate nodes of later waves that are safe to drain now, as validated against the live cluster.
-    /// Returns no event if no node may start.
+    /// Checks against the live cluster which candidate nodes can safely be drained now, before their planned wave.
+    /// Returns one journal event for each such node, which starts the node's maintenance.
     func validateEarlyStarts(_ candidates: [String]) async throws -> [RunEvent] {
         guard let cluster = stateMachine.cluster else { return [] }
         return try await safeEarlyStarts(among: candidates, in: cluster).map {
@@ -15,8 +15,9 @@ extension RunExecutor {
 
     /// Reorders the waves when the current wave is blocked, so that nodes that can be drained now come first.
     ///
-    /// - Parameter reason: why the wave cannot start.
-    /// - Returns: nil if no other node may start, or if the waves must keep their order.
+    /// - Parameter reason: why the current wave cannot start.
+    /// - Returns: the event with the new waves. Nil if no other node can be drained now, or if the waves must keep
+    ///   their order.
     func startOtherNodes(insteadOf wave: Wave, _ reason: String) async throws -> [RunEvent]? {
         let candidates = stateMachine.alternativeNodes(for: wave)
         guard !candidates.isEmpty, let cluster = stateMachine.cluster else { return nil }

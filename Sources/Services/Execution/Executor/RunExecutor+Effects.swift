@@ -32,8 +32,8 @@ extension RunExecutor {
         }
     }
 
-    /// Validates against the live cluster that the wave is safe to start. Returns no event if the wave is not safe at
-    /// the moment.
+    /// Validates against the live cluster that the wave with this number is safe to start. Returns the events for the
+    /// journal. The result is empty if the wave is not safe at the moment.
     private func validateWave(_ number: Int) async throws -> [RunEvent] {
         proofFailure = nil
         guard let cluster = stateMachine.cluster, let wave = stateMachine.waveToProve, wave.number == number else {
@@ -102,8 +102,9 @@ extension RunExecutor {
     private func admission(of number: Int, in cluster: LiveCluster, _ waiting: Set<PodID>) -> RunEvent {
         let healthy = cluster.healthyPods.filter { $0.key.mayKeepReplicas }
         let waiting = podsWaitingForNode(on: stateMachine.wave?.nodes ?? [], in: cluster, waiting)
-        // If nodes are already cordoned, keep the healthy pod counts that were recorded before their drain. Otherwise,
-        // pods that were evicted before the run was resumed would no longer count as missing.
+        // The healthy pod counts at the start of a wave show later whether pods are missing. If the run is resumed with
+        // cordoned nodes, keep the counts from before the drain of those nodes. New counts would be too low, because
+        // some pods are already evicted.
         let before = stateMachine.cordonedNodes.isEmpty ? [:] : stateMachine.baseline
         let baseline = healthy.merging(before) { max($0, $1) }.sorted { $0.key < $1.key }.map {
             WorkloadHealth(workload: $0.key, healthy: $0.value, waiting: waiting[$0.key])
@@ -111,9 +112,11 @@ extension RunExecutor {
         return .waveAdmitted(wave: number, healthy: baseline)
     }
 
-    /// Counts, by workload, the pods that stay down until these nodes are back. These are the pods in `proven`, for
-    /// which validation found no other node, and the pods that can only run on their own node. Pods whose downtime the
-    /// user has accepted with a waiver count too.
+    /// Counts, by workload, the pods that stay down until these nodes are back in service. There are three kinds of
+    /// such pods:
+    /// - The pods in `proven`, for which the validation of the wave found no other node.
+    /// - Pods that can only run on their own node.
+    /// - Pods whose downtime the user has explicitly accepted (with a waiver).
     func podsWaitingForNode(
         on nodes: [String],
         in cluster: LiveCluster,
@@ -297,8 +300,8 @@ extension RunExecutor {
         }
     }
 
-    /// Marks all completed playbook steps as undone if the node now has a different machine ID, so that they run again
-    /// on the new machine.
+    /// Checks whether the node's machine was replaced, which a different machine ID shows. If so, returns events that
+    /// reset the completed playbook steps, so that the steps run again on the new machine.
     ///
     /// - Returns: nil if the machine is the same.
     private func resetIfMachineReplaced(_ identity: MachineIdentity, on node: String) -> [RunEvent]? {
@@ -315,9 +318,11 @@ extension RunExecutor {
         }
     }
 
-    /// Handles a node that has refused a script, because it has seen a newer fencing token than this run's. The token
-    /// is a timestamp. So either another process has taken the Lease since, or a clock was set back. If the run still
-    /// holds the Lease, it takes a new token.
+    /// Handles a node that has refused a script, because the node has seen a larger fencing token than this run's. A
+    /// fencing token is the time at which a process acquired the Lease.
+    ///
+    /// A larger token has two possible causes: another process has taken the Lease, or a clock was set back. If this
+    /// run still holds the Lease, the run continues with a new token.
     private func handleLargerToken(on node: String) async throws -> [RunEvent] {
         leaseConfirmedAt = Instant(milliseconds: 0)
         do { try await makeStepGuard(for: "", step: 0, on: node, isInService: true).admit() } catch let refusedError
@@ -388,7 +393,7 @@ extension RunExecutor {
 }
 
 extension PlaybookStepResult {
-    /// Records the node's machine ID and boot ID after a step.
+    /// Records the node's machine ID and boot ID after a playbook step.
     ///
     /// - Parameter before: the IDs from when the step began. A different boot ID means that the machine has rebooted.
     fileprivate mutating func recordIdentity(_ identity: MachineIdentity?, after before: MachineIdentity) {

@@ -8,16 +8,18 @@ import Support
 extension RunExecutor {
     private static let pause: Duration = .seconds(5)
 
-    /// Handles an API error during an action of the run. If the API was unreachable, the action is retried. Any other
-    /// error stops the run, because further requests may be refused too. Nodes whose maintenance has begun are then
-    /// finished, and the other cordoned nodes are uncordoned.
+    /// Handles an API error during an action of the run. If the API was unreachable, the action is retried.
+    ///
+    /// Any other error stops the run, because the API may refuse further requests too. Before it stops, the run
+    /// finishes the nodes whose maintenance has begun, and uncordons its other nodes.
     func handleError(_ error: ClusterAPIError, of effect: RunEffect) async throws {
         if case .unreachable(let reason) = error {
             reportWait(.unreadable(reason: reason))
             DebugLog.retry("run-action", delay: Self.pause, error: error)
             try await time.sleep(until: time.now + Self.pause)
         } else {
-            // The request may have been refused because another run holds the Lease by now.
+            // Check the Lease first. The API request may have failed because another run has taken the Lease in the
+            // meantime.
             let outcome = await tryOrLog {
                 try await control.acquireLease(holder: setup.holder, duration: setup.leaseDuration)
             }
@@ -29,7 +31,8 @@ extension RunExecutor {
 
     private func consequences(of error: ClusterAPIError, for effect: RunEffect) -> [RunEvent] {
         if stateMachine.stopReason == nil { return [.drifted(reason: "\(error)")] }
-        // The run is already stopping, so record the failure, and do not retry the action.
+        // The run is already stopping, so only record the failure, and do not retry the action. `.steer` is the action
+        // that updates `PreferNoSchedule` taints.
         if case .steer(let nodes, _, _) = effect { return [.steered(nodes: nodes, failure: "\(error)")] }
         guard let node = effect.node else { return [] }
         if stateMachine.isAborting { return [.leftCordoned(node: node, reason: "\(error)")] }

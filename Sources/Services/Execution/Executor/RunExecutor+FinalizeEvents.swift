@@ -4,8 +4,8 @@ import Support
 
 /// Handles nodes that are removed permanently, and uncordoned nodes that need some time before they accept pods.
 extension RunExecutor {
-    /// Does the work that must be complete before the event is written to the journal. For example, waits for
-    /// uncordoned nodes before `finished`.
+    /// Does the work that must be complete before an event is written to the journal. For example, the event `finished`
+    /// is written only when all uncordoned nodes accept pods again.
     ///
     /// - Returns: the event to write. If the work fails, an event that reports the failure.
     func finalize(_ event: RunEvent) async throws -> RunEvent {
@@ -21,8 +21,8 @@ extension RunExecutor {
         }
     }
 
-    /// Returns the playbook script that is still executing on the node, if an earlier Evenkeel process left one. Used
-    /// when an abort leaves the node cordoned.
+    /// Returns the playbook script that an earlier Evenkeel process started on the node, if that script is still
+    /// executing. When an aborted run leaves the node cordoned, its message mentions this script.
     private func leftoverScript(on node: String) async -> RunningScript? {
         guard stateMachine.nodes[node]?.stepBegan == true, let job = setup.jobs[node], let step = job.steps.first else {
             return nil
@@ -34,8 +34,9 @@ extension RunExecutor {
         }
     }
 
-    /// Stops what still runs on a node that is permanently removed from service, such as ECS daemon tasks. Normally
-    /// this happens before the playbook steps, but such a node may have no steps.
+    /// Stops everything that still runs on a node that is permanently removed from service, such as the daemon tasks of
+    /// Amazon ECS. Normally Evenkeel stops such tasks before the node's first playbook step. But a node that is removed
+    /// may have no playbook steps.
     private func retire(_ node: String) async throws -> RunEvent {
         do {
             try await control.closeForMaintenance(node: node, owner: setup.run.id)
@@ -50,8 +51,8 @@ extension RunExecutor {
         if let reason = try await awaitReturns() { report(.notice(reason)) }
     }
 
-    /// Waits until the uncordoned nodes accept pods again. After the run has ended, no process would bring them back.
-    /// Ctrl-C ends the waiting.
+    /// Waits until the uncordoned nodes accept pods again. The run must wait now, because after its end no Evenkeel
+    /// process would finish returning these nodes to service. Ctrl-C ends the waiting.
     ///
     /// - Returns: a message that names the nodes that are not back, and what the user can do; nil if all are back.
     private func awaitReturns() async throws -> String? {

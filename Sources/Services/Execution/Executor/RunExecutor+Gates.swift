@@ -3,8 +3,8 @@ import Config
 import Rollout
 import Support
 
-/// Waits for gates: health checks from the settings that must pass before the run continues. The waiting ends when the
-/// check has passed for the required time, or at its timeout.
+/// Waits for gates. A gate is a health check from the settings that must pass before the run continues. The run waits
+/// until the check has kept passing for the configured time, or until the check's timeout.
 extension RunExecutor {
     private static let pause: Duration = .seconds(5)
 

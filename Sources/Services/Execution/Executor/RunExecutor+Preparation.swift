@@ -3,7 +3,7 @@ import Config
 import Planning
 import Rollout
 
-/// Runs the playbook's preparation steps on a node before it is cordoned.
+/// Runs the playbook's preparation steps on a node before the node is cordoned.
 extension RunExecutor {
     func prepare(_ node: String) async throws -> [RunEvent] {
         guard let job = setup.jobs[node] else { return [.skipped(node: node, because: .gone)] }

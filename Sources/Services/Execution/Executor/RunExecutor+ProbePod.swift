@@ -7,16 +7,16 @@ import Support
 extension RunExecutor {
     private static let shortestPollInterval: Duration = .milliseconds(200)
     private static let longestPollInterval: Duration = .seconds(2)
-    /// If the test pod has not started after this time, its Kubernetes Events are read to find the reason. Reading them
-    /// costs an extra request.
+    /// If the test pod has not started after this time, Evenkeel reads the pod's Kubernetes Events to find the reason.
+    /// The Events are not read earlier, because reading them costs an extra API request.
     private static let explanationDelay: Duration = .seconds(3)
-    /// How long the test pod may take to start, after the node's steps were undone or the run was aborted. In other
-    /// cases, `timeouts.nodeReady` applies.
+    /// The timeout for the test pod to start, if the node's playbook steps were undone or the run was aborted. In other
+    /// cases, the setting `timeouts.nodeReady` applies.
     private static let undoTimeout: Duration = .seconds(60)
 
     /// Starts a test pod on the node, and waits until the pod has started.
     ///
-    /// - Returns: no event if the run no longer needs the result.
+    /// - Returns: the journal events with the result of the test. Empty if the run no longer needs the result.
     func probe(_ node: String) async throws -> [RunEvent] {
         guard let probePods else { return [.probeUnavailable(node: node, reason: nil)] }
         switch try await probePods.createProbePod(on: node) {

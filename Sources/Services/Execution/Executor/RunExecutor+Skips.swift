@@ -15,18 +15,19 @@ extension RunExecutor {
         enqueue(.outcome([.skipRequested(node: node, by: who)], of: nil))
     }
 
-    /// True if the node's current or next step should still run, because the node is not being skipped.
+    /// True if the run should still execute playbook steps on this node. False if the node is skipped, or if a user has
+    /// asked to skip the node.
     func isWanted(on node: String) -> Bool {
         stateMachine.nodes[node].map { $0.skippedBy == nil && $0.phase != .skipped } ?? false
     }
 
-    /// Runs a step until it ends, or until a user skips the node.
+    /// Runs a playbook step until it ends, or until a user skips the node.
     ///
-    /// On a skip, the step's script is asked to terminate, and the step's undo script may still run. Normally the run
-    /// waits for these scripts to end. It does not wait if no script is executing, as during a reboot, or if the node
-    /// does not answer.
+    /// On a skip, the step's script is asked to terminate, and the step's undo script may run afterwards. Normally the
+    /// run waits for both scripts to end. The run does not wait if no script is executing, as during a reboot, or if
+    /// the node does not answer.
     ///
-    /// - Throws: ``StepSkippedError`` if the run did not wait, and any error from `body`.
+    /// - Throws: ``StepSkippedError`` if the run stopped waiting for the step, and any error from `body`.
     func runSkippableStep(
         _ step: PlaybookStep,
         on node: String,
@@ -77,6 +78,8 @@ extension RunExecutor {
         }
     }
 
+    /// Runs `body` with the timeout `limit`, and returns its result.
+    ///
     /// - Returns: nil if `body` timed out or failed.
     func withTimeout<Value: Sendable>(
         _ limit: Duration,

@@ -2,10 +2,10 @@ import ClusterModel
 import Rollout
 import Support
 
-/// Reports the progress of the run to its observers.
+/// Reports the progress of the run to its observers, such as the progress display.
 extension RunExecutor {
-    /// Reports an eviction to the run's observers. This must happen before the pod disappears, because the pod is
-    /// needed to find its workload.
+    /// Reports an eviction, with the pod's workload, to the observers of the run's progress. Call this before the pod
+    /// disappears, because the workload is read from the Pod object.
     func reportEviction(_ event: RunEvent, at instant: Instant) {
         switch event {
         case .evictionAdmitted(let node, let pod, _), .deletionAdmitted(let node, let pod, _, _):

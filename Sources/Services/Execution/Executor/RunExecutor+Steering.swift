@@ -6,8 +6,11 @@ import Rollout
 extension RunExecutor {
     private static let maxConcurrentTaintRequests = 16
 
-    /// Updates the `PreferNoSchedule` taints that keep pods away from nodes that still await maintenance. A failure to
-    /// add a taint is only recorded: at worst, some pods move twice. A failure to remove a taint throws an error.
+    /// Updates the `PreferNoSchedule` taints that keep pods away from nodes that still await maintenance. Adds the
+    /// taint to the nodes in `mark`, and removes it from the nodes in `unmark`.
+    ///
+    /// A failure to add a taint is only recorded: at worst, some pods move twice. A failure to remove a taint throws an
+    /// error.
     func steer(_ nodes: [String], mark: [String], unmark: [String]) async throws -> [RunEvent] {
         let (control, owner) = (control, setup.run.id)
         let failures = try await forEachNode(mark) { node in
@@ -25,7 +28,9 @@ extension RunExecutor {
         return [.steered(nodes: nodes, failure: failures.first)]
     }
 
-    /// - Returns: the error messages, in the order of the nodes.
+    /// Runs `body` for each node, for several nodes in parallel.
+    ///
+    /// - Returns: the error messages that `body` has returned, in the order of the nodes.
     private func forEachNode(
         _ nodes: [String],
         _ body: @escaping @Sendable (String) async throws -> String?

@@ -9,11 +9,14 @@ import Support
 ///
 /// The checks run before each script, not once for each step, because an earlier script may have taken a long time.
 extension RunExecutor {
-    /// A script may start only if the run has confirmed within this time that it holds the Lease. This time plus the
-    /// script's startup time is shorter than the Lease duration, so the Lease cannot expire in between.
+    /// A playbook script may start only if the run's last check of its Lease is not older than this time. This time
+    /// plus the script's startup time is shorter than the Lease duration. So the Lease cannot expire between the check
+    /// and the start of the script.
     private static let freshness: Duration = .seconds(5)
     private static let pause: Duration = .seconds(5)
 
+    /// Creates the safety checks that run before each script of a playbook step.
+    ///
     /// - Parameter isInService: true if the script runs while the node still has its pods. The checks that the node is
     ///   cordoned and drained are then skipped.
     func makeStepGuard(for work: String, step: Int, on node: String, isInService: Bool = false) -> StepGuard {
@@ -46,8 +49,8 @@ extension RunExecutor {
         }
     }
 
-    /// Confirms that the run still holds the Lease. Waits while the API is unreachable, because another process may
-    /// have taken the Lease and be working on the same node.
+    /// Confirms that the run still holds the Lease. While the API is unreachable, this method waits and no script
+    /// starts. The reason is that another process may have taken the Lease, and may be working on the same node.
     ///
     /// - Throws: `ExecutionError.leaseLost`, or `StepRefusedError` if the run stops or skips the node in the meantime.
     private func requireLease(on node: String) async throws {
@@ -62,8 +65,8 @@ extension RunExecutor {
                 try await wait(on: node, because: "the cluster's API does not answer: \(reason)", until: nil)
             }
         }
-        // If this process was suspended, its state of the cluster is outdated. Wait briefly, so that the missed watch
-        // events can arrive.
+        // If this process was suspended, for example on a sleeping laptop, its view of the cluster is outdated. Wait
+        // briefly, so that the missed watch events can arrive.
         if wasSuspended { try await time.sleep(until: time.now + Self.pause) }
     }
 
@@ -78,7 +81,10 @@ extension RunExecutor {
         }
     }
 
-    /// - Returns: the reason why a playbook step must not start on the node yet; nil if the node may be taken down now.
+    /// Checks whether a playbook step may start on the node now. For example, the control plane must keep its quorum
+    /// without the node.
+    ///
+    /// - Returns: the reason why the step must not start yet; nil if the step may start.
     private func obstacle(toWorkOn node: String) async throws -> String? {
         guard let cluster = stateMachine.cluster, livenessCheck == nil || !watchFreshness.isStale(at: time.now) else {
             return "the cluster cannot be seen"
@@ -123,8 +129,8 @@ extension RunExecutor {
 
     /// Reports why a playbook step cannot start yet, and sleeps briefly.
     ///
-    /// - Throws: `StepRefusedError` if the deadline has passed, the node is being skipped, or the run is stopping and
-    ///   need not finish this node.
+    /// - Throws: `StepRefusedError` if the deadline has passed, or if the node is being skipped. Also if the run is
+    ///   stopping, unless the run must finish this node first.
     private func wait(on node: String, because reason: String, until deadline: Instant?) async throws {
         let isNeedless = stateMachine.nodes[node]?.isUntouched ?? true
         let isOver = stateMachine.isHurried || stateMachine.stopReason != nil && isNeedless
@@ -174,11 +180,11 @@ struct WrongMachineError: Error, CustomStringConvertible {
 }
 
 extension MachineIdentity {
-    /// True if the machine ID and boot ID that were read over SSH match those of the Node object. An ID that is missing
-    /// on either side is not compared.
+    /// True if this machine is the one that the Node object describes. Compares the machine ID and the boot ID that
+    /// were read over SSH with those in the Node object. An ID that is missing on either side is not compared.
     ///
-    /// - Parameter sinceBoot: true if the run cannot have rebooted the machine, so that the boot IDs must be equal. The
-    ///   boot ID is needed because machines made from one image may share a machine ID.
+    /// - Parameter sinceBoot: true if the run cannot have rebooted the machine yet, so that the boot IDs should be
+    ///   equal. The boot ID is needed because machines made from one image may share a machine ID.
     func isMachine(of node: Node, in cluster: Cluster, sinceBoot: Bool) -> Bool {
         if !bootID.isEmpty, bootID == node.bootID { return true }
         if machineID.isEmpty || node.machineID.isEmpty {

@@ -30,8 +30,9 @@ extension RunExecutor {
         guard state.isWritten(by: setup.holder) else {
             throw ExecutionError.takenOver(by: state.user, at: state.savedAt)
         }
-        // Each event is written to the journal before it is saved in the cluster, with the same timestamp. So if the
-        // cluster's copy is newer than every journal entry, the journal has lost entries.
+        // Each event is first written to the local journal, and then saved in the cluster with the same timestamp. So
+        // the cluster's copy of the run state is never newer than a complete journal. If the copy is newer, the journal
+        // has lost entries.
         guard past.contains(where: { $0.at >= state.savedAt }) else {
             throw ExecutionError.journalTruncated(keptAt: state.savedAt)
         }
@@ -71,8 +72,8 @@ extension RunExecutor {
         do {
             try await stateWriter.save(state, after: event)
         } catch ClusterAPIError.unreachable(let reason) {
-            // Only warn if the run's state could not be saved in the cluster. The next event saves the whole state
-            // again.
+            // Saving the run's state in the cluster has failed. A warning is enough, because the whole state is saved
+            // again after a later event.
             report(
                 .notice(
                     "the copy of this run in the cluster cannot be written, so no other machine can take the run over for now. "

@@ -9,8 +9,10 @@ import Rollout
 package typealias PrimarySwitchover = @Sendable (_ primary: Pod, _ successor: Pod?) async throws -> String?
 
 extension RunExecutor {
-    /// If the pod is a primary, as in a database, moves that role to another pod before the eviction. Does so only once
-    /// for each pod. A planned switchover is faster than a failover.
+    /// If the pod is a primary, as in a database, moves the primary role to another pod before the eviction. Such a
+    /// planned switchover is faster than a failover. The switchover is not repeated when the eviction is retried.
+    ///
+    /// - Returns: the reason if the switchover has failed; otherwise nil.
     func switchPrimary(_ pod: PodID, _ uid: String) async throws -> String? {
         guard let switchOver, !formerPrimaries.contains(uid) else { return nil }
         guard let primary = stateMachine.cluster?.snapshot.pod(pod), primary.uid == uid, primary.isPrimary else {

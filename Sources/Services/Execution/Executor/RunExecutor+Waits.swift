@@ -2,9 +2,9 @@ import ClusterModel
 import Rollout
 import Support
 
-/// Reports what the run and its nodes are waiting for, as long as they wait.
+/// Tells the user what the run and its nodes are waiting for, and repeats these messages until the waiting ends.
 extension RunExecutor {
-    /// The run reports what it is waiting for only after this time. Shorter delays are normal.
+    /// The run tells the user what it is waiting for only after it has waited this long. Shorter delays are normal.
     private static let minReportedWait: Duration = .seconds(5)
 
     /// Reports what the run is waiting for, unless the same reason was reported recently.
@@ -17,8 +17,8 @@ extension RunExecutor {
         if stateMachine.pauseReason != wait.text { enqueue(.outcome([.nodeStartsPaused(reason: wait.text)], of: nil)) }
     }
 
-    /// Periodically reports again what the run is still waiting for, and checks every few seconds what each node is
-    /// waiting for.
+    /// A background loop that repeats the messages about what the run is still waiting for. Every few seconds, the loop
+    /// also checks what each node is waiting for.
     func watchWaits() async throws {
         while true {
             try await time.sleep(
@@ -34,8 +34,8 @@ extension RunExecutor {
         let before = waits
         waits = CurrentWaitReasons()
         waits.run = stateMachine.wait().map { wait in
-            // Keep the earlier of the two times at which the waiting began. If a change in the cluster made the run
-            // wait, the state machine does not know the true start time.
+            // For the start of the waiting, take the earlier of two times: from the previous check, and from the state
+            // machine. The state machine's time can be too late if a change in the cluster made the run wait.
             WaitDescription(wait.reason, since: min(before.run?.since ?? now, wait.since), until: wait.until)
         }
         for node in stateMachine.nodeCounts().unrecovered {
@@ -55,7 +55,8 @@ extension RunExecutor {
         report(.status(status()))
     }
 
-    /// Stops reporting the reasons for waiting that this event has resolved.
+    /// Stops the "waiting for …" messages that this event makes obsolete. For example, after an event that shows
+    /// progress on a node, the node is no longer reported as waiting.
     func endWait(after event: RunEvent) {
         if case .gatePassed(let gate, _) = event { waitThrottle.gateOpened(gate) }
         guard let node = event.node, setup.isWatched, !event.isReadinessChange else { return }

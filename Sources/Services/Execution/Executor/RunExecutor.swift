@@ -8,8 +8,8 @@ package import Support
 package actor RunExecutor {
     let setup: RunSetup
     let control: any ClusterMaintenanceAPI
-    /// Checks that the cluster's API is still alive, to detect a watch that has stopped without an error. Nil if the
-    /// backend's watch cannot stop in this way.
+    /// Checks that the cluster's API still answers. This detects a watch that has silently stopped delivering changes.
+    /// Nil if the watch of this orchestrator always reports its own failure.
     let livenessCheck: (@Sendable () async throws -> Void)?
     let shell: any NodeShell
     let journal: any RunJournal
@@ -23,8 +23,8 @@ package actor RunExecutor {
     let probePods: (any ProbePodAPI)?
     let switchOver: PrimarySwitchover?
     let report: @Sendable (RunUpdate) -> Void
-    /// Returns when all inputs that arrive at the same moment are in the queue. The state machine then decides once for
-    /// all of these inputs.
+    /// Waits until inputs that arrive together, such as several watch events, are all in the queue. The state machine
+    /// can then make one decision for all of these inputs.
     private let waitForPendingInputs: @Sendable () async -> Void
 
     var stateMachine: RunStateMachine
@@ -36,7 +36,8 @@ package actor RunExecutor {
     /// run. Rebuilt from the journal when the run resumes.
     var checkpoint = RunCheckpoint()
     var waits = CurrentWaitReasons()
-    /// The reason why the next step cannot start yet, by node. Not restored from the journal.
+    /// The reason why the next playbook step cannot start yet, by node. Kept only in memory, so it is lost when the run
+    /// is resumed.
     var stepWaits: [String: WaitDescription] = [:]
     /// The progress of the run when this process started or resumed it.
     var start: RunStatus.SessionStart?
@@ -49,21 +50,21 @@ package actor RunExecutor {
     /// the run resumes.
     var proofFailure: String?
     var hasReportedPreparation = false
-    /// The UIDs of pods that are no longer the primary of their database, even if their labels still say so. Not
-    /// restored from the journal.
+    /// The UIDs of pods that are no longer the primary of their database, even if their labels still say so. Kept only
+    /// in memory.
     var formerPrimaries: Set<String> = []
-    /// The nodes seen in the cluster so far, used to report new ones. Nil before the first snapshot. Not restored from
-    /// the journal.
+    /// The nodes seen in the cluster so far, used to report new ones. Nil before the first snapshot. Kept only in
+    /// memory.
     var knownNodes: Set<String>?
     var watchFreshness = WatchFreshness()
     var lease = RunLeaseState.held
-    /// The time of the last request that confirmed that this run holds the Lease. Not restored from the journal.
+    /// The time of the last API request that confirmed that this run holds the Lease. Kept only in memory.
     var leaseConfirmedAt = Instant(milliseconds: 0)
     /// The fencing token: a number that grows with each new holder of the Lease, so that nodes can reject an earlier
     /// holder's scripts. Read from the Lease. Nil if the backend has no such token.
     var token: Int64?
-    /// Identifies the period in which this computer executes the run. Each takeover by another computer begins a new
-    /// period. Read from the journal.
+    /// An ID that changes each time another computer takes the run over. It shows whether this computer is still the
+    /// one that executes the run. Read from the journal.
     var ownershipID: String?
     /// The IDs of earlier runs that have ended. Read from the run state that is stored in the cluster.
     var endedRuns: [String] = []
@@ -115,15 +116,15 @@ package actor RunExecutor {
     let stop = StopSignal()
     /// Signals each request of a user to skip a node.
     let skips = StopSignal()
-    /// The number of skip requests, by node. Not restored from the journal.
+    /// How often a user has asked to skip each node, by node name. Kept only in memory.
     var skipRequests: [String: Int] = [:]
     /// The delay before the next attempt to acquire a Lease that another run holds.
     private static let leaseRetryDelay: Duration = .seconds(5)
 
-    /// Executes the run until it ends or halts. Resumes the run if the journal already has it.
+    /// Executes the run until it ends or halts. If the journal already has events of this run, the run is resumed.
     ///
-    /// - Throws: `ExecutionError` if another run holds the Lease or the journal is stale, and errors from the backend
-    ///   and the journal.
+    /// - Throws: `ExecutionError` if another run holds the Lease or the journal is outdated, and errors from the
+    ///   backend and the journal.
     package func run() async throws -> RunConclusion {
         let past = try await journal.events(of: setup.run.id)
         try await refuseStaleJournal(past)
@@ -195,7 +196,7 @@ package actor RunExecutor {
         }
     }
 
-    /// Asks the run to halt safely.
+    /// Asks the run to halt safely: the nodes that are in maintenance are finished first.
     package nonisolated func interrupt() {
         inputQueue.put(.outcome([.interrupted], of: nil))
         stop.send()
@@ -206,7 +207,8 @@ package actor RunExecutor {
         inputQueue.put(.outcome([.stopRequested(by: source, user: who)], of: nil))
     }
 
-    /// Asks a stopping run to halt after the current step of each node.
+    /// Asks a run that is already stopping to halt sooner. Each node then completes only its current playbook step,
+    /// instead of all its steps.
     package nonisolated func hurry() {
         inputQueue.put(.outcome([.quickStopRequested], of: nil))
         stop.send()
@@ -237,7 +239,9 @@ package actor RunExecutor {
     // MARK: The loop
 
     /// Runs the main loop and its background tasks. The tasks end with the loop, and send their errors through the
-    /// input queue. The task group discards finished tasks, because keeping them would cost 0.5 MiB for each node.
+    /// input queue.
+    ///
+    /// The task group discards finished tasks. Keeping them would cost 0.5 MiB of memory for each node.
     private func drive() async throws -> RunConclusion {
         try await withDiscardingTaskGroup { group -> Result<RunConclusion, any Error> in
             group.addTask { await tryOrLog { try await self.watchCluster() } }
@@ -264,7 +268,8 @@ package actor RunExecutor {
             }
             if livenessCheck != nil, watchFreshness.isStale(at: time.now) {
                 // The computer that runs Evenkeel may have been suspended, so the run may have missed changes in the
-                // cluster. Decide nothing until the watch is up to date, or timeouts would expire wrongly.
+                // cluster. Decide nothing until the watch is up to date. Otherwise the run could report a timeout for
+                // something that has already succeeded.
                 pending = []
             } else if try await hasLease() {
                 pending = stateMachine.handle(.tick, at: time.now)

@@ -11,7 +11,7 @@ import Synchronization
 /// The pulls happen in the background, and the run never waits for them. A pull also makes the planned node more likely
 /// to get the pod, because the scheduler prefers nodes that have the image.
 package final class ImagePrePuller: Sendable {
-    /// The planned move of a pod that is the only healthy one of its workload.
+    /// The planned move of a pod to another node, where the pod is the only healthy pod of its workload.
     struct SingletonPodMove: Hashable, Sendable {
         var workload: WorkloadID
         var from: String
@@ -34,6 +34,8 @@ package final class ImagePrePuller: Sendable {
     private let note: @Sendable (String) -> Void
     private let wakeSignal = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
+    /// Prepares the image pulls for the pod moves in the plan.
+    ///
     /// - Parameters:
     ///   - target: returns the SSH target of a node.
     ///   - note: receives a message for each pull, and one message for each kind of failure.
@@ -103,8 +105,8 @@ package final class ImagePrePuller: Sendable {
         while !isEmpty, !Task.isCancelled {
             while let next = takeNext() { await prepare(next) }
             if isEmpty { return }
-            // Sleep until there is work again. The remaining images belong on nodes that are cordoned, and are pulled
-            // after the uncordon.
+            // Sleep until there is work again. The remaining images are needed on nodes that are cordoned now. These
+            // images are pulled after the nodes are uncordoned.
             for await _ in wakeSignal.stream { break }
         }
     }

@@ -3,7 +3,8 @@ import ClusterModel
 import Planning
 import Rollout
 
-/// Derives from the events of a run the node conditions that announce each node's maintenance.
+/// Computes the node conditions that show the maintenance state of each node, such as planned or drained. The
+/// conditions are derived from the events of a run.
 struct MaintenanceConditions {
     private let run: String
     /// For each node: the last pod whose eviction was refused, with the reason.
@@ -101,7 +102,8 @@ struct MaintenanceConditions {
         MaintenanceCondition(kind, "\(text) (\(run))")
     }
 
-    /// Estimates the latest start time of each of the next nodes, assuming that every wave takes its maximum time.
+    /// Estimates for each of the next nodes the latest time at which its maintenance will start. Assumes that every
+    /// wave takes its maximum time.
     private mutating func estimateStartTimes(from now: Instant, in stateMachine: RunStateMachine) {
         let earlier = startTimes
         startTimes = [:]
@@ -126,7 +128,8 @@ struct MaintenanceConditions {
 }
 
 extension RunEvent {
-    /// True if the event is progress after which the waiting nodes may start sooner.
+    /// True if the event means that the run is done with a node. The maintenance of the remaining nodes may then start
+    /// sooner than estimated.
     fileprivate var advancesSchedule: Bool {
         switch self {
         case .uncordoned, .skipped, .retired, .deleted: true

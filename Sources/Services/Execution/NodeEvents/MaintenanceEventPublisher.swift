@@ -11,10 +11,12 @@ package struct MaintenanceEventPublisher: Sendable {
     private let conditions: (keeper: NodeConditionWriter, bell: MessageOutbox<Void>)?
     private let workloads = WorkloadEventDeduplicator()
 
+    /// Creates the publisher for one run.
+    ///
     /// - Parameters:
-    ///   - announcer: nil if the orchestrator has no events.
-    ///   - setsConditions: whether nodes get maintenance conditions. If nil, they do if the cluster's version supports
-    ///     them.
+    ///   - announcer: writes the events to the cluster. Nil if the orchestrator has nothing like Kubernetes Events.
+    ///   - setsConditions: whether nodes get maintenance conditions. If nil, nodes get the conditions only if the
+    ///     cluster's version supports them.
     package init(of run: String, by announcer: (any EventRecorder)?, setsConditions: Bool? = nil, time: any WallClock) {
         self.run = run
         outbox = MessageOutbox(time: time) { notice in await tryOrLog { try await announcer?.recordEvent(notice) } }

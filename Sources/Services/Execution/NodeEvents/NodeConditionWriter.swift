@@ -10,20 +10,26 @@ final class NodeConditionWriter: Sendable {
         var due: [String: [MaintenanceCondition]] = [:]
         /// True if the cluster supports maintenance conditions. Nil until that was checked.
         var isSupported: Bool?
-        /// True if the conditions are turned off, or the user may not write them.
+        /// True if no node conditions are written, because the feature is turned off or the user lacks the permission.
         var isRefused = false
     }
 
     private let state: Mutex<State>
     private let recorder: any EventRecorder
 
-    /// - Parameter isWanted: nil to write conditions only if the cluster's version supports them.
+    /// Creates a writer of node conditions.
+    ///
+    /// - Parameter isWanted: whether to write the conditions. If nil, they are written only if the cluster's version
+    ///   supports them.
     init(on recorder: any EventRecorder, isWanted: Bool?) {
         state = Mutex(State(isSupported: isWanted == true ? true : nil, isRefused: isWanted == false))
         self.recorder = recorder
     }
 
-    /// - Returns: true if there is something to write.
+    /// Queues new node conditions for writing, by node name.
+    ///
+    /// - Returns: false if the conditions are not written, because the feature is turned off or the permission is
+    ///   missing.
     func enqueue(_ changes: [String: [MaintenanceCondition]]) -> Bool {
         state.withLock { state in
             if state.isRefused { return false }

@@ -10,6 +10,8 @@ package struct NodePlaybookTasks: Sendable {
     /// playbook has no such steps.
     package let leader: String?
 
+    /// Determines the playbook steps, and the SSH target, for each node of the plan.
+    ///
     /// - Parameters:
     ///   - run: the run's ID, which scripts can read.
     ///   - offNode: a node whose machine is powered off. No playbook steps run on this node.

@@ -29,8 +29,9 @@ package struct PlaybookFile: Sendable {
         }
     }
 
-    /// Loads a playbook that the settings file names. Playbook names in the settings are resolved relative to the
-    /// settings' folder, even the names of built-in playbooks. So the last component of `path` may be a built-in name.
+    /// Loads a playbook that the settings file names. When the settings are read, their folder is put in front of each
+    /// playbook name, even the name of a built-in playbook. So if there is no file at `path`, the last component of
+    /// `path` is tried as a built-in name.
     package init(inSettings path: String) throws {
         let name = URL(fileURLWithPath: path).lastPathComponent
         guard let builtIn = Self.builtInText(path, named: name) else {
@@ -40,11 +41,15 @@ package struct PlaybookFile: Sendable {
         try self.init(name: name, text: builtIn, folder: nil)
     }
 
+    /// Parses a playbook file that has already been read.
+    ///
     /// - Parameter text: the content of `file`.
     package init(file: String, text: String) throws(YAMLValidationError) {
         try self.init(name: file, text: text, folder: URL(fileURLWithPath: file).deletingLastPathComponent().path)
     }
 
+    /// Parses a playbook, and loads the files that it includes.
+    ///
     /// - Parameter folder: the folder that is searched first for included files; nil for a built-in playbook.
     private init(name: String, text: String, folder: String?) throws(YAMLValidationError) {
         let resolved = try Playbook.resolve(file: name, text: text) { include in

@@ -8,7 +8,7 @@ package struct RunExecutionSettings: Hashable, Sendable {
     package var windows: MaintenanceWindowSchedule
     package var gates: HealthGateNames
     package var pace: NextWaveStartPolicy
-    /// The number of additional nodes that may be drained while the maximum number of nodes is in maintenance. Nil
+    /// How many extra nodes may be drained in advance, while the maximum number of nodes is already in maintenance. Nil
     /// means none.
     package var drainAhead: CountOrPercent?
     /// The maximum number of concurrent evictions, over all nodes. Nil means no limit.
@@ -20,13 +20,14 @@ package struct RunExecutionSettings: Hashable, Sendable {
     package var undoesFailures: Bool
     /// The number of the wave after which the run halts. Nil to execute the whole plan.
     package var lastWave: Int?
-    /// The run's maintenance windows, and the scheduled maintenance that started it, if any. The journal records both.
+    /// The conditions under which the run was started: its maintenance windows, and the scheduled maintenance that
+    /// started the run, if any. The journal records both.
     package var conditions = RunStartSettings()
     /// True if the run only finishes the nodes that are already in maintenance, and then halts. See
     /// ``RunSpec/startsNoWave``.
     package var startsNoWave = false
 
-    /// Creates the rules from the settings file.
+    /// Creates the execution settings from the values in the settings file.
     package init(_ policy: PolicySettings, gates: [HealthGateSettings], windows: MaintenanceWindowSchedule) {
         self.windows = windows
         self.gates = HealthGateNames(gates)
@@ -41,11 +42,11 @@ package struct RunExecutionSettings: Hashable, Sendable {
 }
 
 extension RunExecutionSettings {
-    /// Returns the rules for resuming a run. Maintenance windows that are given as options of the resuming command
-    /// replace those that the run was started with.
+    /// Returns the execution settings for resuming a run. If the resume command has maintenance windows as options,
+    /// these windows replace the windows that the run was started with.
     ///
-    /// - Parameter takesOver: true if the run is resumed on another computer, with that computer's settings. If these
-    ///   settings have no maintenance windows, the run keeps its own.
+    /// - Parameter takesOver: true if the run is resumed on another computer, with that computer's settings file. If
+    ///   that file has no maintenance windows, the run keeps its own windows.
     package func continuing(
         _ earlier: RunStartSettings,
         takesOver: Bool,

@@ -5,8 +5,8 @@ package import Rollout
 extension RunSpec {
     /// Creates the input of the run's state machine from a plan and its settings.
     ///
-    /// - Parameter times: the duration estimates. Their upper bounds are used, as when the plan assigns waves to
-    ///   maintenance windows.
+    /// - Parameter times: the duration estimates, each with a lower and an upper bound. The run uses the upper bounds.
+    ///   The plan uses the same bounds when it assigns waves to maintenance windows.
     package init(
         _ plan: Plan,
         _ jobs: NodePlaybookTasks,
@@ -50,7 +50,8 @@ extension RunSpec {
 }
 
 extension ExpectedDurations {
-    /// Takes the upper bounds of the estimates.
+    /// Creates the durations that a run expects from the plan's estimates. Each estimate is a range, and the upper
+    /// bound is used.
     package init(_ times: DurationEstimates) {
         let recovery = times.recovery.high
         self.init(

@@ -5,9 +5,9 @@ package import ClusterModel
 ///
 /// Calls throw `ClusterAPIError`. `.unexpected` means that these operations cannot empty the node.
 package protocol DeadNodeCleanupOperations: Sendable {
-    /// Removes the node's etcd member, if it has one and the removal is wanted.
+    /// Removes the node's etcd member, if the node has one and its removal was requested.
     ///
-    /// - Returns: a description of the member; nil if nothing was done.
+    /// - Returns: a description of the removed member; nil if nothing was done.
     func removeMember(of node: String) async throws -> String?
 
     /// Marks the node as out of service. The cluster then removes the pods that the node cannot stop, and detaches

@@ -14,8 +14,8 @@ package protocol NodeShell: Sendable {
     /// A failed step does not throw: the returned report describes the failure. This method throws only if the
     /// connection fails, if a callback of `pass` throws, or with ``StepSupersededError``.
     /// - Parameters:
-    ///   - rebootedFrom: set if an earlier, interrupted attempt had already started a reboot. It is the boot ID from
-    ///     before that reboot.
+    ///   - rebootedFrom: the boot ID from before a reboot that an earlier, interrupted attempt has already started. Nil
+    ///     if there was no such reboot.
     func perform(
         _ step: PlaybookStep,
         on node: NodeSSHTarget,
@@ -27,26 +27,28 @@ package protocol NodeShell: Sendable {
 
     /// Runs a playbook's `needed` script to find out whether the node needs maintenance.
     ///
-    /// - Returns: `done` if it does, `alreadyDone` if it does not, and `failed` if the script gives no clear answer.
+    /// - Returns: `done` if the node needs maintenance, and `alreadyDone` if it needs none. `failed` if the script
+    ///   gives no clear answer.
     func checkNeeded(
         script: String,
         on node: NodeSSHTarget,
         variables: [String: String]
     ) async throws -> PlaybookStepResult
 
-    /// Checks whether a script that any Evenkeel process has started is running on the machine.
+    /// Checks whether a playbook script is executing on the node. The script may have been started by any Evenkeel
+    /// process.
     ///
     /// - Parameters:
-    ///   - step: the step that may have started the script. The check runs as the same user.
+    ///   - step: the step that may have started the script. The check runs as the same user as this step.
     ///   - terminate: if true, the script and all its child processes are asked to end.
-    /// - Returns: nil if no script is running.
+    /// - Returns: nil if no script is executing.
     func runningScript(like step: PlaybookStep, on node: NodeSSHTarget, terminate: Bool) async throws -> RunningScript?
 
     /// Closes the connection to a node on which the run has no more work for now.
     func disconnect(_ node: NodeSSHTarget) async
 }
 
-/// A script that is running on a machine.
+/// A playbook script that is executing on a node.
 package struct RunningScript: Hashable, Sendable {
     /// The process ID. Nil if the machine does not report it.
     package var process: Int?

@@ -1,11 +1,12 @@
 package import ClusterModel
 
-/// Checks the health of the members of the cluster's own data store, such as etcd. Their pods may be Ready while the
-/// members are unhealthy.
+/// Checks the health of the members of the cluster's own data store, such as etcd. Pod readiness is not enough for this
+/// check, because a pod can be Ready while its member is unhealthy.
 package protocol QuorumChecker: Sendable {
-    /// Checks whether the other members of the cluster's data store, such as etcd, are healthy before `nodes` go down.
+    /// Checks that `nodes` can go down without risk to the cluster's data store, such as etcd. For that, the members on
+    /// the other nodes must be healthy.
     ///
-    /// - Returns: a description of the problem, which may be that no other member can be reached. Nil if the other
+    /// - Returns: a description of the problem, for example that no other member can be reached. Nil if the other
     ///   members are healthy, or if none of `nodes` runs a member.
     func obstacle(toLeaving nodes: [String], in cluster: Cluster) async throws -> String?
 }

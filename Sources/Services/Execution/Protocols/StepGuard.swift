@@ -2,11 +2,12 @@ import ClusterModel
 package import Config
 package import Support
 
-/// Guards a playbook step on a node. Identifies the run to the node, and asks the run for permission before the step
-/// changes anything on the node.
+/// The safety checks for a playbook step on a node. Before the step changes anything on the node, the step asks the run
+/// for permission through this value. The value also has the token that tells the node which run sends the scripts.
 package struct StepGuard: Sendable {
-    /// The fencing token of the run. The node stores the largest token that it has seen, and rejects scripts with a
-    /// smaller one. Nil if no other run could take the work over.
+    /// The fencing token of the run: a number that grows with each new holder of Evenkeel's Lease. The node stores the
+    /// largest token that it has seen, and rejects scripts with a smaller token. Nil if no other run could take the
+    /// work over.
     package var ticket: ScriptFencingToken?
     /// Called before each script that changes the node, each upload and each reboot.
     ///
@@ -31,7 +32,7 @@ package struct StepGuard: Sendable {
     }
 }
 
-/// The current activity of a playbook step on its machine.
+/// What a playbook step is currently doing on its node.
 package enum StepActivity: Sendable {
     /// A script has started, with `limit` as its timeout. `output` returns the end of its output so far.
     case script(limit: Duration, output: @Sendable () -> String)
@@ -46,7 +47,8 @@ package enum StepActivity: Sendable {
 }
 
 extension StepGuard {
-    /// How long after `admit` has returned an action may still start. After this time, `admit` must be called again.
+    /// How long a permission from the `admit` callback stays valid. If the step's action has not started within this
+    /// time, `admit` must be called again.
     private static let freshness: Duration = .seconds(5)
 
     /// Calls `admit`, and waits until the run allows the step's next action. Calls `admit` again if the permission is
@@ -61,8 +63,8 @@ extension StepGuard {
     }
 }
 
-/// A node refused a step, because a newer run has already worked on the node. The node detects this by the newer run's
-/// larger fencing token.
+/// A node refused a playbook step, because a newer run has already worked on the node. Each run sends a number (its
+/// fencing token) with its scripts, and a newer run has a larger number.
 package struct StepSupersededError: Error, Hashable, CustomStringConvertible {
     package init() {}
 

@@ -9,6 +9,8 @@ package struct LoadedPlan: Sendable {
     package var plan: Plan
     package var text: String
 
+    /// Parses the text of a plan file.
+    ///
     /// - Parameter name: the name of the file, for messages.
     /// - Throws: ``UserError`` if the text is not a plan.
     package init(text: String, named name: String) throws {
@@ -32,8 +34,8 @@ package struct LoadedPlan: Sendable {
             throw UserError("the names are those of \(names.at), and the plan was made from \(snapshot)")
         }
         var plan = plan
-        // Remove the playbook before the aliases are replaced by real names: the playbook's files contain no names from
-        // the cluster.
+        // Take the playbook out of the plan while the anonymized names are replaced by real names, and put it back
+        // afterwards. The playbook contains no names from the cluster, so its text must stay unchanged.
         (plan.playbook, plan.anonymizedAt) = (nil, nil)
         var source = try LoadedPlan(text: names.restored(in: try plan.text()), named: "the plan")
         source.plan.playbook = self.plan.playbook

@@ -52,11 +52,11 @@ package enum RunTakeover {
         return true
     }
 
-    /// Returns the user who has continued the run on another computer. Nil if there is none.
+    /// Returns the user who has continued the run on another computer. Nil if no other computer has continued the run.
     ///
     /// - Parameters:
     ///   - holder: the name under which this computer held the Lease.
-    ///   - lock: the cluster's current lock.
+    ///   - lock: the current state of the Lease.
     ///   - stored: the run state that is now stored in the cluster.
     package static func newHolder(
         in run: String,
@@ -94,7 +94,7 @@ package enum RunTakeover {
         )
     }
 
-    /// Releases the Lease of a run that has ended or halted, if its process crashed before it released the Lease.
+    /// Releases a Lease that a crashed Evenkeel process has left behind after its run had ended or halted.
     ///
     /// Call this only while holding the journal's lock, so that no other process can be executing the run.
     /// - Parameter holder: the Lease holder name of this computer and its journal.

@@ -2,11 +2,12 @@ package import ClusterModel
 
 /// The outcome of one maintenance window, for one entry under `maintenance` in the settings.
 package struct MaintenanceWindowOutcome: Hashable, Sendable, Codable {
-    /// The raw values appear in hooks, `evenkeel status`, metrics and site reports.
+    /// The result of the maintenance window. The raw values are visible to users: in notifications (hooks), `evenkeel
+    /// status`, metrics and the reports of `evenkeel agent`.
     package enum Result: String, CaseIterable, Hashable, Sendable, Codable {
         case done, nothingNeeded, skipped, partlyDone, failed
 
-        /// True if all selected nodes are up to date.
+        /// True if no node that this maintenance selects still needs maintenance.
         package var isSuccess: Bool { self == .done || self == .nothingNeeded }
 
         /// True if a user should investigate.
@@ -49,16 +50,16 @@ package struct MaintenanceWindowOutcome: Hashable, Sendable, Codable {
     }
 }
 
-/// A notification that has not been delivered to all hooks yet.
+/// A notification that has not been delivered to all hooks yet. A hook is a webhook or a command from the settings.
 package struct PendingHookNotification: Hashable, Sendable, Codable {
-    /// The hook event: `blocked`, `windowEnded` or `heartbeat`.
+    /// The kind of the notification: `blocked`, `windowEnded` or `heartbeat`.
     package var event: String
     package var at: Instant
     package var text: String
     /// The name of the entry under `maintenance` in the settings.
     package var maintenance: String?
     package var outcome: MaintenanceWindowOutcome?
-    /// The keys of the hooks that have not received the notification yet.
+    /// The keys that identify the hooks (webhooks or commands) which have not received the notification yet.
     package var waitingHooks: [String] = []
 
     package init(
@@ -74,10 +75,10 @@ package struct PendingHookNotification: Hashable, Sendable, Codable {
 
 /// The state that unattended maintenance keeps across restarts of its process or pod.
 ///
-/// Older releases wrote the keys `done`, `told`, `served` and `isAtWork`. These keep their meaning, and all other keys
-/// are optional.
+/// The state must stay compatible with older Evenkeel releases, which wrote only the JSON keys `done`, `told`, `served`
+/// and `isAtWork`. So these four keys keep their meaning, and all other keys are optional.
 package struct MaintenanceRecord: Hashable, Sendable, Codable {
-    /// The progress in a maintenance window that has no outcome yet.
+    /// The progress so far in a maintenance window whose final outcome is not recorded yet.
     package struct OpenWindow: Hashable, Sendable, Codable {
         package var closing: Instant
         /// The nodes that were maintained in this maintenance window.
@@ -98,7 +99,8 @@ package struct MaintenanceRecord: Hashable, Sendable, Codable {
         /// The ID of the unfinished run of this scheduled maintenance. If a user aborts that run, the maintenance
         /// window ends.
         package var run: String?
-        /// True if the run does not cover all nodes, so that another plan must follow.
+        /// True if the current run covers only some of the nodes. Another plan must then be made for the remaining
+        /// nodes.
         package var hasMoreParts = true
         /// True if the playbook has a `needed` script, which checks whether a node needs maintenance.
         package var hasNeededScript = false
@@ -130,8 +132,8 @@ package struct MaintenanceRecord: Hashable, Sendable, Codable {
         package init(failures: Int, notBefore: Instant) { (self.failures, self.notBefore) = (failures, notBefore) }
     }
 
-    /// The state in which a run was last seen. Only progress since that state is added to the maintenance window, so
-    /// that nothing is counted twice.
+    /// The progress of a run when the scheduler last checked it. At the next check, only newer progress is added to the
+    /// totals of the maintenance window, so that nothing is counted twice.
     package struct LastSeenProgress: Hashable, Sendable, Codable {
         package var id: String
         package var sessionCount: Int
@@ -174,11 +176,11 @@ package struct MaintenanceRecord: Hashable, Sendable, Codable {
     /// The closing time of the last maintenance window that has an outcome. Indexed by the name of the `maintenance`
     /// entry in the settings.
     package var done: [String: Instant] = [:]
-    /// The notifications sent since the last maintenance window opened; they are not repeated before the next window.
-    /// Indexed by the name of the `maintenance` entry in the settings.
+    /// The notifications that were sent since the last maintenance window opened. These notifications are not sent
+    /// again before the next maintenance window. Indexed by the name of the `maintenance` entry in the settings.
     package var sentNotifications: [String: Set<String>] = [:]
-    /// The nodes that are already maintained, kept as long as other nodes still need the same maintenance. Indexed by
-    /// the name of the `maintenance` entry in the settings.
+    /// The nodes that have already had a scheduled maintenance. The list is kept as long as other nodes still need the
+    /// same maintenance. Indexed by the name of the `maintenance` entry in the settings.
     package var maintainedNodes: [String: [String]]?
     /// Only older Evenkeel releases set this field. True if the run was interrupted because the Evenkeel service was
     /// stopped, and not by a user.
@@ -186,10 +188,11 @@ package struct MaintenanceRecord: Hashable, Sendable, Codable {
     /// The maintenance windows, in the format of the settings file. Indexed by the name of the `maintenance` entry in
     /// the settings.
     package var windows: [String: [String]]?
-    /// Every maintenance window that opened before this time has an outcome, or is in `open`. Indexed by the name of
-    /// the `maintenance` entry in the settings.
+    /// The time up to which all maintenance windows are recorded. Each window that opened before this time is either in
+    /// `open`, or has an outcome. Indexed by the name of the `maintenance` entry in the settings.
     package var accountedUntil: [String: Instant]?
-    /// The maintenance window that has no outcome yet. Indexed by the name of the `maintenance` entry in the settings.
+    /// The progress in the maintenance window whose final outcome is not recorded yet. Indexed by the name of the
+    /// `maintenance` entry in the settings.
     package var open: [String: OpenWindow]?
     /// The outcomes of the latest maintenance windows, oldest first.
     package var outcomes: [MaintenanceWindowOutcome]?
@@ -198,12 +201,13 @@ package struct MaintenanceRecord: Hashable, Sendable, Codable {
     package var lastSuccess: [String: Instant]?
     package var notices: [PendingHookNotification]?
     package var pause: PendingPauseRequest?
-    /// A run that the scheduler gave up while the run waited for its maintenance window. The run state in the cluster
-    /// may still show this run as unfinished, so the scheduler must remember to ignore it.
+    /// The last run that Evenkeel's maintenance scheduler has given up, while the run was waiting for a maintenance
+    /// window. The run state in the cluster may still show this run as unfinished. This field tells the scheduler to
+    /// ignore the run.
     package var discardedRun: LastSeenProgress?
     package var lastRun: LastSeenProgress?
-    /// True if nodes may be cordoned now. Set when a process is started for a run, and when the last run is found to be
-    /// active or to have cordoned nodes.
+    /// True if a run may have cordoned nodes at the moment. Set when the scheduler starts a process for a run. Also set
+    /// when the scheduler finds that the last run is still active, or still has cordoned nodes.
     package var mayHaveNodesOut: Bool?
     /// The delay before the next attempt to finish or abort the last run, after an attempt has failed.
     package var retry: RetryBackoff?

@@ -6,6 +6,8 @@ import Foundation
 package struct MaintenanceStateFiles: Sendable {
     private let state: String
 
+    /// Locates the files in the state folder.
+    ///
     /// - Parameter state: the folder in which runs are recorded.
     package init(in state: String) { self.state = state }
 
@@ -14,6 +16,8 @@ package struct MaintenanceStateFiles: Sendable {
     private var lastCheckFile: String { "\(folder)/last-look" }
     private var pauseFile: String { "\(state)/pause-request" }
 
+    /// Reads the saved state of unattended maintenance.
+    ///
     /// - Returns: nil if unattended maintenance has never used this state folder.
     /// - Throws: if the file is damaged.
     package func readRecord() throws -> MaintenanceRecord? {
@@ -22,12 +26,13 @@ package struct MaintenanceStateFiles: Sendable {
         }
     }
 
-    /// The time when `maintain` or the agent last checked whether maintenance is due.
+    /// The time when `evenkeel maintain` or `evenkeel agent` last checked whether maintenance is due.
     package var lastCheck: Instant? { text(of: lastCheckFile).flatMap { Instant(text: $0) } }
 
     package func recordCheck(at now: Instant) throws { try write("\(now)", to: lastCheckFile) }
 
-    /// The user who asked for a pause that no process has handled yet.
+    /// The user who has asked to pause the maintenance. Nil if there is no such request, or if an Evenkeel process has
+    /// already handled the request.
     package var pauseRequest: String? { text(of: pauseFile) }
 
     package func requestPause(by who: String) throws { try write(who, to: pauseFile) }

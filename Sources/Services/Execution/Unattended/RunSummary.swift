@@ -1,13 +1,14 @@
 import ClusterModel
 package import Rollout
 
-/// The facts that decide whether a run may be resumed without a user. The facts are computed only from the run's
-/// events. So the local journal and the run state in the cluster give the same result.
+/// The facts that decide whether a run may be resumed automatically, without a user. The facts are computed only from
+/// the run's events. So it does not matter whether the events come from the local journal or from the run state in the
+/// cluster.
 package struct RunSummary: Hashable, Sendable {
     /// The reason why no process is executing an unfinished run. `evenkeel status` prints the raw values.
     package enum StopCause: String, Hashable, Sendable, Codable {
-        /// The run waits for its next maintenance window, or could not validate a wave as safe during the current
-        /// maintenance window.
+        /// The run is waiting for its next maintenance window. Or the run found no wave that was safe to start during
+        /// the current maintenance window.
         case window
         /// The long-running Evenkeel process that started the run, such as `evenkeel maintain`, was stopped.
         case service
@@ -53,10 +54,13 @@ package struct RunSummary: Hashable, Sendable {
 }
 
 extension RunSummary {
-    /// Two stop requests within this time count as one. When the whole process group of an Evenkeel service is stopped,
-    /// the run gets two requests. The first is the signal itself, and the second comes from the service.
+    /// Two stop requests within this time count as one request. Stopping a long-running Evenkeel process, such as
+    /// `evenkeel maintain`, can send a signal to its whole process group. The run, which is a child process, then gets
+    /// two requests: the signal itself, and a request from its parent.
     private static let sameStopTolerance: Duration = .seconds(5)
 
+    /// Summarizes a run from its events.
+    ///
     /// - Parameters:
     ///   - stateMachine: the state after `events`.
     ///   - isRunning: true if a process holds the run's lock or Lease.
@@ -73,12 +77,13 @@ extension RunSummary {
             case .nodeFailed(let node, _, let reason): skippedNodes[node] = reason
             default: break
             }
-            // Ignore a process that crashed right after it resumed the run, because it changed nothing.
+            // A process that has resumed the run counts as the run's last process only after it has recorded a further
+            // event. A process that crashed right after the resume is ignored, because it changed nothing.
             if entry.event.session == nil, let fresh = next { (last, next) = (fresh, nil) }
             last.add(entry)
         }
-        // The run state in the cluster may end with a resume, because not all later events are stored there. Count that
-        // resume as the last process.
+        // The events may end with a resume although the resuming process did more work, because the cluster does not
+        // store all events. If the run has not stopped, treat the resuming process as the run's last process.
         if let next, stateMachine.conclusion == nil, stateMachine.stopReason == nil { last = next }
         let hasBrokenOff = stateMachine.conclusion == nil || last.halt?.code == .clusterUnreachable
         for (name, node) in stateMachine.nodes.sorted(by: { $0.key < $1.key }) {
@@ -97,7 +102,8 @@ extension RunSummary {
         }
     }
 
-    /// The events with which the last process of the run ended.
+    /// How the last Evenkeel process that executed the run has ended: the stop requests that it received, and its
+    /// reason for halting.
     private struct LastSessionEvents {
         var halt: (reason: String, code: HaltReasonCode?)?
         var requests: [(source: StopRequestSource, who: String?, at: Instant)] = []
@@ -112,8 +118,8 @@ extension RunSummary {
             }
         }
 
-        /// The user who asked the process to stop. Nil if there was no request, or if the only request came from the
-        /// Evenkeel service that started the run.
+        /// The user who asked the process to stop. Nil if there was no request. Also nil if the only request came from
+        /// the parent process that started the run, such as `evenkeel maintain`.
         var requestingUser: String? {
             let ofService = requests.filter { $0.source == .service }.map(\.at)
             let request = requests.first { request in
@@ -132,7 +138,8 @@ extension RunSummary {
         if stateMachine.isAborting { return (.person, "a person has begun to abort it") }
         if let failure = failure(of: process, stateMachine) { return (.failure, failure) }
         if let who = process.requestingUser { return (.person, "it was paused by \(who)") }
-        // Older releases did not record the source of a stop request.
+        // Older Evenkeel releases did not record who asked a run to stop. Treat an interruption without such a record
+        // as a pause by a user.
         if process.isInterrupted, process.requests.isEmpty { return (.person, "it was paused") }
         if let halt = process.halt, halt.code == .lastWave { return (.person, halt.reason) }
         if let halt = process.halt, halt.code == .clusterUnreachable { return (.crash, halt.reason) }

@@ -15,8 +15,10 @@ package struct LiveHealthGateChecker: HealthGateChecker {
     private let budgets: (any BurnRateChecker)?
     private let authorities: String?
 
+    /// Creates a checker for gates (configured health checks).
+    ///
     /// - Parameters:
-    ///   - nodes: runs the gates (configured health checks) that name a node in `via`.
+    ///   - nodes: runs the gates that must be checked from a node, because their `via` setting names that node.
     ///   - budgets: runs the gates that check the error budget of a service level objective.
     ///   - authorities: a file of CA certificates to trust in addition to the system's.
     package init(nodes: SSHHealthGateChecker? = nil, budgets: (any BurnRateChecker)? = nil, authorities: String? = nil)
@@ -97,7 +99,7 @@ package struct LiveHealthGateChecker: HealthGateChecker {
         let displayURL = server.urlWithoutSecrets
         var parts = URLComponents(string: server + "/api/v1/query")
         parts?.queryItems = [URLQueryItem(name: "query", value: query)]
-        // Escape plus signs, which the server would read as spaces.
+        // Escape plus signs in the URL's query. The server would otherwise read them as spaces.
         guard let url = parts?.string?.replacing("+", with: "%2B") else { return "\(displayURL) is no URL" }
         let response = try await fetch(url, of: server, logAs: HTTPLogLabel("prometheus", path: "/api/v1/query"))
         guard response.status == 200 else { return "\(displayURL) answers \(response.status)" }
@@ -136,6 +138,8 @@ package struct LiveHealthGateChecker: HealthGateChecker {
 
 /// Checks how fast the error budget of a service level objective is being used up.
 package protocol BurnRateChecker: Sendable {
+    /// Checks that the error budget of a service level objective is not being used up too fast.
+    ///
     /// - Parameters:
     ///   - objective: the name of the service level objective in the settings.
     ///   - limit: the maximum burn rate, as a multiple of the rate that the objective allows.

@@ -3,8 +3,8 @@ package import Config
 package import NodeAccess
 
 extension SSHHealthGateChecker {
-    /// Prepares the gates (configured health checks) that run from a node over SSH. Nil if no gate names a node in
-    /// `via`.
+    /// Prepares the gates (configured health checks) that run from a node over SSH. Such a gate names its node in the
+    /// setting `via`. Nil if there is no such gate.
     ///
     /// - Throws: `UserError` if the cluster has no node of that name.
     package static func open(

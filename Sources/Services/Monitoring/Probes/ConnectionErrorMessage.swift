@@ -8,7 +8,8 @@ import NIOPosix
 package struct ConnectionErrorMessage: CustomStringConvertible {
     package let description: String
 
-    /// Nil if the error is not a connection error.
+    /// Creates the message for an error that occurred while connecting to `address`. Nil if the error is not a
+    /// connection error.
     package init?(_ error: any Error, to address: String) {
         let server = address.urlWithoutSecrets
         switch error {

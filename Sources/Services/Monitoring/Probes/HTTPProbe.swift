@@ -7,7 +7,8 @@ struct HTTPProbe: Sendable {
     var body: String?
 
     private static let maxBodyBytes = 1 << 20
-    /// So long that it never expires in practice. The caller that runs the probe applies its own, shorter timeout.
+    /// The timeout of the HTTP request. It is so long that it never expires in practice, because the caller of the
+    /// probe applies its own, shorter timeout.
     private static let requestTimeout: Duration = .seconds(3600)
 
     func succeeds(with options: HTTPOptions) async throws -> Bool {

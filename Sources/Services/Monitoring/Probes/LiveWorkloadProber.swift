@@ -19,10 +19,12 @@ package struct LiveWorkloadProber: WorkloadProber {
     private let api: (@Sendable () async throws -> Bool)?
     private let failureLogger: ProbeFailureLogger
 
+    /// Creates a prober for the availability of workloads.
+    ///
     /// - Parameters:
     ///   - tunnels: runs the probes that go through a node.
     ///   - authorities: a file of CA certificates to trust in addition to the system's.
-    ///   - api: returns whether the cluster's API is ready, and throws if it does not answer.
+    ///   - api: returns whether the cluster's API is ready, and throws if the API does not answer.
     ///   - note: called once for each distinct reason why a probe fails.
     package init(
         tunnels: ProbeTunnels? = nil,

@@ -8,8 +8,8 @@ import SystemPackage
 package enum LocalCommand {
     private static let maxOutputBytes = 1 << 20
 
-    /// A wrapper in which the shell, not Evenkeel, pipes the input to the script. If the script exits without reading
-    /// its input, the broken pipe does not affect Evenkeel.
+    /// A shell command that pipes the input text to the user's script, so that Evenkeel itself does not write to the
+    /// pipe. If the script exits without reading its input, the broken pipe affects only the shell, not Evenkeel.
     private static let pipeWrapper = #"printf '%s\n' "$EVENKEEL_INPUT" 2>/dev/null | /bin/sh -c "$EVENKEEL_SCRIPT""#
 
     /// Starts the command in its own process group, so that a timeout also kills the command's child processes. Ctrl-C
@@ -41,6 +41,8 @@ package enum LocalCommand {
         throw UserError("it ended with \(result.terminationStatus): \(lastLine)")
     }
 
+    /// Runs a shell command, and returns a description of its failure.
+    ///
     /// - Parameter mayAsk: true if the command may ask for a password on the terminal.
     /// - Returns: nil if the exit status is 0; otherwise the status and the last line of output.
     package static func failure(

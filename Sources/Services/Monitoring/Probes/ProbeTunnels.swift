@@ -20,6 +20,8 @@ package actor ProbeTunnels {
     /// A node that does not answer within this time counts as unreachable.
     private static let livenessTimeout = Duration.seconds(2)
 
+    /// Prepares SSH tunnels through the given nodes.
+    ///
     /// - Parameter authorities: a file of CA certificates to trust in addition to the system's.
     package init(_ shell: SSHNodeShell, nodes: [String: NodeSSHTarget], authorities: String? = nil) {
         self.authorities = authorities
@@ -27,8 +29,8 @@ package actor ProbeTunnels {
         self.nodes = nodes
     }
 
-    /// True if there is an SSH connection to the node, or one can be opened. While one call is opening the connection,
-    /// concurrent calls return false.
+    /// True if there is an SSH connection to the node, or if this call can open one. False also while another call is
+    /// still opening the connection.
     func isOpen(to node: String) async throws -> Bool {
         guard let target = nodes[node] else { return false }
         if await shell.isConnected(to: target) { return true }
@@ -102,7 +104,8 @@ package actor ProbeTunnels {
             throw CancellationError()
         } catch {
             DebugLog.dropped(error)
-            // The code below finds out whether the workload or the tunnel has failed.
+            // The error does not show whether the workload or the SSH tunnel has failed. The code below finds that out
+            // by testing the tunnel.
         }
         guard forwarding.isOpen else { return .missed }
         return await shell.isReachable(target, within: Self.livenessTimeout) ? .failed : .missed

@@ -18,6 +18,8 @@ package struct PrometheusHistoryReader: Sendable {
     private static let maxPointsPerQuery: Int64 = 10_000
     private static let timeout = Duration.seconds(30)
 
+    /// Creates a reader for the given Prometheus queries.
+    ///
     /// - Parameters:
     ///   - authorities: a file of CA certificates to trust in addition to the system's.
     ///   - warn: called with a message for each query that is skipped or has no data.
@@ -33,6 +35,8 @@ package struct PrometheusHistoryReader: Sendable {
         self.warn = warn
     }
 
+    /// Runs all Prometheus queries for the period `window`, and returns one availability record for each query.
+    ///
     /// - Throws: `UserError` if a query from the command line fails.
     package func records(in window: TimeRange) async throws -> [ProbeMeasurements] {
         var records: [ProbeMeasurements] = []
@@ -82,7 +86,7 @@ package struct PrometheusHistoryReader: Sendable {
             URLQueryItem(name: "end", value: "\(Double(end) / 1000)"),
             URLQueryItem(name: "step", value: "\(Double(step) / 1000)"),
         ]
-        // Escape plus signs, which the server would read as spaces.
+        // Escape plus signs in the URL's query. Prometheus would otherwise read them as spaces.
         guard let url = parts?.string?.replacing("+", with: "%2B") else {
             throw UserError("\(displayURL): is no URL: write it as http://prometheus:9090")
         }

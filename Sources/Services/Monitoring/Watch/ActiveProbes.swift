@@ -15,9 +15,11 @@ package struct ActiveProbes: Sendable {
     /// The number of configured probes, without the control plane probe.
     package let count: Int
 
+    /// Prepares the probes from the settings, and opens the file for their results.
+    ///
     /// - Parameters:
     ///   - access: SSH access to the nodes. Evaluated only if a probe goes through a node.
-    ///   - path: the path of the observations file.
+    ///   - path: the path of the file in which the results are stored.
     ///   - note: prints a warning for the user.
     package static func open(
         _ settings: Settings,
@@ -40,8 +42,8 @@ package struct ActiveProbes: Sendable {
             note: { note("evenkeel: \($0)") }
         )
         var controlPlaneProbe = ProbeSettings.controlPlane
-        // By default, the probe's results are recorded under a workload name in a Kubernetes namespace. Other
-        // orchestrators have no such namespace, so use the cluster's name instead.
+        // The results of the control plane probe are normally recorded under a workload name in a Kubernetes namespace.
+        // A cluster whose data store is neither etcd nor dqlite has no such namespace. Use the cluster's name instead.
         if ![Cluster.etcd, Cluster.dqlite].contains(cluster.datastore) {
             controlPlaneProbe.workload = "\(backend.clusterName)/control-plane"
         }

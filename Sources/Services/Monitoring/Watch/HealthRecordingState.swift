@@ -9,11 +9,11 @@ struct HealthRecordingState {
     /// The last recorded observation of each workload, PDB and node.
     private var written: [HealthObservation.MonitoredObject: HealthObservation]
     private var pending: [HealthObservation] = []
-    /// The latest wall-clock time that was seen. Timestamps never go below this value. So if the clock is set back, the
-    /// records that were first written for that time stay valid.
+    /// The latest wall-clock time that the watcher has seen. New observations never get an earlier timestamp. So if the
+    /// clock is set back, new observations cannot contradict the records that are already written.
     private var latest = Instant(milliseconds: .min)
-    /// Intervals in the future for which the log already has records, because the clock was ahead when they were
-    /// written. Earliest first.
+    /// The future time intervals for which the health log already has records, earliest first. Such records exist if
+    /// they were written while the clock was wrongly set ahead.
     private var coveredIntervals: [TimeRange]
     private var lastFlush: Instant?
     private var lastPruned: Instant?
@@ -38,9 +38,9 @@ struct HealthRecordingState {
         recordAll(now, includesUnchanged: !coveredIntervals.isEmpty)
     }
 
-    /// True if the current health may be written to the log. False while `now` is in an interval for which the log
-    /// already has records, because a clock was ahead. Recording stops before such an interval, and starts again after
-    /// it.
+    /// True if the current health may be written to the log. The log can already have records for the time `now`, if
+    /// they were written while the clock was wrongly set ahead. Recording pauses during such an interval, and starts
+    /// again after it.
     mutating func mayWrite(at now: Instant) -> Bool {
         while let next = coveredIntervals.first, next.start <= now {
             span = nil
@@ -57,13 +57,15 @@ struct HealthRecordingState {
         record(counts?.changes() ?? [], at: monotonicTime(now))
     }
 
-    /// Detects that more than three flush intervals have passed since the last flush, and returns the length of this
-    /// gap. The gap counts as not observed: the recorded period (span) ends at the last flush, and a new one starts
-    /// now.
+    /// Detects a jump in time: more than three flush intervals have passed since the last flush to the log. Returns the
+    /// length of this gap, or nil if there is none.
+    ///
+    /// The gap is recorded as not observed. So the current recording period (span) ends at the last flush, and a new
+    /// period starts now.
     mutating func detectTimeJump(to now: Instant, flushInterval: Duration) -> Duration? {
         guard let lastFlush, now.since(lastFlush) > flushInterval * 3, span != nil else { return nil }
-        // Keep the pending changes from before the time jump, and drop the later ones. `recordAll` finds the later
-        // changes again by reading the whole state.
+        // Drop the unwritten changes that have a timestamp after the last flush, because that time now counts as a gap.
+        // No change is lost: `recordAll` below records the current state again.
         for change in pending where change.at > lastFlush { written[change.subject] = nil }
         pending.removeAll { $0.at > lastFlush }
         span = nil
@@ -84,8 +86,8 @@ struct HealthRecordingState {
         lastFlush = nil
     }
 
-    /// True if old observations should be deleted now, which is once an hour. Never true in the first hour: if the
-    /// clock is far ahead at startup, all history would look old and be deleted.
+    /// True if old observations should be deleted now, which happens once an hour. Never true in the first hour after
+    /// startup. At startup the clock may be wrongly set far ahead, so that all history would look old and be deleted.
     mutating func isPruningDue(_ now: Instant) -> Bool {
         guard let last = lastPruned else {
             lastPruned = now
@@ -105,8 +107,8 @@ struct HealthRecordingState {
 
     /// Records the current health of all workloads, PDBs and nodes.
     ///
-    /// - Parameter includesUnchanged: if true, unchanged values are written too. This is needed if a clock that was
-    ///   ahead has already written other values for this time.
+    /// - Parameter includesUnchanged: if true, unchanged values are written too. This is needed if the log already has
+    ///   other values for this time, which were written while the clock was set ahead.
     private mutating func recordAll(_ now: Instant, includesUnchanged: Bool = false) {
         guard var counts else { return }
         _ = counts.changes()
@@ -149,7 +151,8 @@ struct HealthRecordingState {
 }
 
 extension HealthObservation {
-    /// Converts a reading to observations. A node has two: whether it is Ready, and whether it is schedulable.
+    /// Converts a health reading to the observations that are stored in the log. A node gets two observations: whether
+    /// it is Ready, and whether it is schedulable.
     fileprivate static func all(of reading: ObjectHealth, at instant: Instant) -> [HealthObservation] {
         let seen = HealthObservation(
             at: instant,

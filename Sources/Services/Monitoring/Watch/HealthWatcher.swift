@@ -13,8 +13,8 @@ package enum HealthWatcherEvent: Hashable, Sendable {
     case timeJumped(Duration)
     /// The local computer's clock was changed by this amount. The watcher uses the new time from now on.
     case clockChanged(by: Duration)
-    /// The log already has records for this future interval, because the clock was ahead when they were written. These
-    /// records are not overwritten.
+    /// The log already has records for this future time interval. The records were written while the clock was wrongly
+    /// set ahead. The watcher does not overwrite them.
     case alreadyRecorded(TimeRange)
 }
 
@@ -34,19 +34,21 @@ package actor HealthWatcher {
 
     /// The delay before the API is tried again.
     private static let retryDelay = Duration.seconds(2)
-    /// A change of the system clock below this limit is ignored. Handling a change ends the current recording period
-    /// (span) and starts a new one, which is not worthwhile for a small change.
+    /// A change of the system clock that is smaller than this limit is ignored. For a larger change, the watcher must
+    /// end its current recording period in the log and start a new one. That is not worthwhile for a small change.
     private static let maxIgnoredShift = Duration.seconds(60)
 
     private var time: any WallClock
-    /// The change of the system clock that the watcher has already added to `time`. `clockShift` returns the total
-    /// change.
+    /// How much of the change of the system clock the watcher has already added to its own clock, `time`. The closure
+    /// `clockShift` returns the total change.
     private var appliedShift = Duration.zero
     private var state = HealthRecordingState()
     private var hasSnapshot = false
     /// The time up to which the watch is known to have delivered all cluster changes. Nil if `checkLiveness` is nil.
     private var confirmedUntil: Instant?
 
+    /// Creates a watcher that records the health of a cluster in `log`.
+    ///
     /// - Parameters:
     ///   - checkLiveness: throws if the cluster does not answer. Nil if the watch always reports its own failure.
     ///   - clockShift: returns how far the system clock was changed since `time` was initialized from it.
@@ -123,7 +125,8 @@ package actor HealthWatcher {
         try await close()
     }
 
-    /// Runs the liveness check with a short timeout, so that stopping the watcher does not wait for a silent cluster.
+    /// Checks that the cluster's API answers. Uses a short timeout, so that an API that does not answer cannot delay
+    /// the watcher's shutdown.
     private func respondsQuickly(_ checkLiveness: @escaping @Sendable () async throws -> Void) async -> Bool {
         await withTaskGroup(of: Bool.self) { group in
             group.addTask { await tryOrLog { try await checkLiveness() } != nil }
@@ -172,7 +175,7 @@ package actor HealthWatcher {
             notify(.watching(workloads: state.workloads, nodes: state.nodes))
         case .change(let change): state.apply([change], now: time.now)
         case .relisted(let changes): state.apply(changes, now: time.now)
-        // Responses may arrive out of order.
+        // Keep the later time, because the responses to liveness checks may arrive out of order.
         case .upToDate(let moment): confirmedUntil = max(confirmedUntil ?? moment, moment)
         case .interrupted(let reason, let since):
             confirmedUntil = since ?? confirmedUntil
@@ -181,8 +184,8 @@ package actor HealthWatcher {
         }
     }
 
-    /// Writes the pending changes. Also records in the log that the cluster was watched up to the time of its last
-    /// response.
+    /// Writes the pending health changes to the log. Also records up to what time the cluster was watched, which is the
+    /// time of the API's last response.
     private func flush() async throws {
         guard state.isWatching else { return }
         let now = confirmedUntil ?? time.now

@@ -27,6 +27,8 @@ package actor ProbeRunner {
     private let flushInterval: Duration
     private var states: [ProbeState]
 
+    /// Creates a runner that records the results of the probes in `log`.
+    ///
     /// - Parameter probes: the probes to run. Inactive probes are skipped.
     package init(
         _ probes: [ProbeSettings],
@@ -71,7 +73,8 @@ package actor ProbeRunner {
                 let now = time.now
                 let number = states[index].queue.begin(at: now)
                 group.addTask { try await self.runOnce(index, number) }
-                // Skip missed intervals instead of catching up.
+                // Move to the next start time that is in the future. Start times that have already passed are skipped,
+                // so that no burst of late probes follows.
                 repeat { due = due + probe.interval } while due <= now
             }
         }
@@ -81,8 +84,8 @@ package actor ProbeRunner {
         let probe = states[index].settings
         let begun = time.now
         var result = try await prober.runProbe(probe)
-        // If the probe failed long after its timeout, Evenkeel's own process was stalled, not the workload. Record such
-        // a probe as missed, not as failed.
+        // If a probe's failure arrives long after the probe's timeout, then Evenkeel's own process was stalled, not the
+        // workload. Record such a probe as missed (no result), not as failed.
         let limit = probe.timeout + max(probe.interval, .seconds(1))
         if result == .failed, time.now.since(begun) > limit { result = .missed }
         for entry in states[index].queue.end(number, result) {

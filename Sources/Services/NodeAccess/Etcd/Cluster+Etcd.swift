@@ -1,10 +1,11 @@
 package import ClusterModel
 
 extension Cluster {
-    /// The API server nodes that may also run an etcd member, although the Kubernetes API shows no member on them.
+    /// The nodes that run an API server and may also run an etcd member, although the Kubernetes API shows no member on
+    /// them.
     ///
-    /// etcd can run as a system service on a second network, whose addresses no Node object shows. Only a check on the
-    /// node itself can find such a member.
+    /// etcd can run as a system service on a second network. The addresses of that network appear in no Node object, so
+    /// Evenkeel cannot match them to a node. Only a check on the node itself can find such a member.
     package var possibleEtcdMembers: Set<String> {
         guard datastore == Cluster.etcd, !datastoreHosts.isEmpty else { return [] }
         let controlPlane = controlPlane

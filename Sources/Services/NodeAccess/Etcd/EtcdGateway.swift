@@ -68,8 +68,8 @@ package enum EtcdGateway {
     private static let command =
         #"if [ "$(id -u)" = 0 ] || ! sudo -n true 2>/dev/null; then exec sh -s; else exec sudo -n sh -s; fi"#
 
-    /// Finds the etcd member on the node, then runs the script on that node. If no member is found, the exit status is
-    /// that of the shell function `find_local_etcd`.
+    /// Finds the etcd member on the node, then runs the given script on that node. If the shell function
+    /// `find_local_etcd` finds no member, the exit status of that function is returned.
     private static func run(
         _ script: String,
         purpose: String,

@@ -5,11 +5,11 @@ import Support
 extension EtcdMemberRemoval {
     private static let timeout: Duration = .seconds(60)
 
-    /// Queries the other members to find the etcd member of the dead node.
+    /// Prepares the removal of a dead node's etcd member. Finds that member by querying the other members.
     ///
     /// - Parameter others: the nodes of the other members.
     /// - Returns: nil if the node is not an etcd member, or if etcd does not run on the nodes.
-    /// - Throws: `UserError`. Nothing has been changed then.
+    /// - Throws: `UserError`. This method changes nothing in etcd.
     package static func prepare(
         of node: Node,
         in cluster: Cluster,
@@ -65,7 +65,8 @@ extension EtcdMemberRemoval {
         let (machine, time) = (others.only(viaNode), others.time)
         let end = time.now + Self.timeout
         while let problem = try await attempt(machine) {
-            // etcd rejects membership changes for five seconds after a member has reconnected.
+            // Retry if etcd answers "unhealthy cluster". etcd rejects membership changes with this error for five
+            // seconds after a member has reconnected.
             guard problem.contains("unhealthy cluster"), time.now < end else {
                 throw UserError("\(viaNode): etcd did not remove its member \(member.text): \(problem)")
             }

@@ -14,6 +14,8 @@ package struct EtcdMemberRemoval: Hashable, Sendable {
         var description: String
     }
 
+    /// Checks that the node's etcd member can be removed safely, and prepares the removal.
+    ///
     /// - Parameters:
     ///   - reports: the status reports of the etcd members on the other control-plane nodes.
     /// - Returns: nil if the node is not an etcd member.

@@ -6,8 +6,8 @@ import Synchronization
 /// Checks the health of etcd over SSH, before a node that runs an etcd member is taken out of service.
 package final class EtcdQuorumCheck: QuorumChecker {
     private static let queryTimeout: Duration = .seconds(20)
-    /// How long a result is reused. The check runs several times in a row: before a node's drain, and before each of
-    /// its steps.
+    /// How long the result of an etcd health check is reused. The check is requested several times in a row: before a
+    /// node's drain, and before each playbook step on the node.
     private static let cacheLifetime: Duration = .seconds(5)
 
     private struct Cache: Sendable {
@@ -23,11 +23,13 @@ package final class EtcdQuorumCheck: QuorumChecker {
     private let note: @Sendable (String) -> Void
     private let cache = Mutex(Cache())
 
+    /// Creates a health check for the etcd members on the given nodes.
+    ///
     /// - Parameters:
     ///   - members: the nodes that run, or may run, an etcd member.
     ///   - possibleMembers: the nodes in `members` that are treated as members only if etcd is found on them.
-    ///   - isWaived: true if the user has accepted the risk to the quorum, so that the node may go down whatever the
-    ///     health of the other members.
+    ///   - isWaived: returns true if the user has accepted the risk to the quorum for a node. That node may go down
+    ///     even if other members are unhealthy.
     ///   - note: called once for each member that could not be queried, and for each problem that the user has
     ///     accepted.
     package init(

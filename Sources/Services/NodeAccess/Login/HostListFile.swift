@@ -4,10 +4,12 @@ import Support
 
 /// Reads a file with one host name or address on each line.
 package enum HostListFile {
-    /// Enough for about 50,000 hosts.
+    /// The maximum size of the file. It is enough for about 50,000 hosts.
     private static let maxBytes = 1 << 20
 
-    /// - Parameter path: `-` for standard input.
+    /// Reads the host names and addresses from the file.
+    ///
+    /// - Parameter path: the path of the file, or `-` for standard input.
     /// - Throws: `UserError` for a line that is not a host name or address.
     package static func read(_ path: String) throws -> [String] {
         guard let data = try UserInputFile.contents(of: path, takesInput: true, limit: maxBytes) else {

@@ -3,13 +3,15 @@ import Support
 
 /// The networks in which the computer that runs Evenkeel has an address.
 enum LocalNetworks {
+    /// True if the computer that runs Evenkeel has an address in this network.
+    ///
     /// - Parameter network: a range such as `10.0.0.0/8`, or one address.
     /// - Returns: nil if the text is not a network.
     @Sendable static func contain(_ network: String) -> Bool? {
         IPAddressRange(network).map { range in addresses().contains(where: range.contains) }
     }
 
-    /// The addresses of all interfaces that are up. `ssh` uses the same set.
+    /// The addresses of all local network interfaces that are up. OpenSSH's `ssh` program checks the same addresses.
     private static func addresses() -> [String] {
         var first: UnsafeMutablePointer<ifaddrs>?
         guard getifaddrs(&first) == 0 else { return [] }

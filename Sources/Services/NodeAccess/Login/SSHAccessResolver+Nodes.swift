@@ -29,7 +29,8 @@ extension SSHAccessResolver {
         return targets
     }
 
-    /// Creates a shell that can reach all targets resolved so far.
+    /// Creates the SSH client that runs commands on nodes. The client can reach every node whose SSH options this
+    /// resolver has resolved so far.
     package func makeShell() async throws -> SSHNodeShell {
         SSHNodeShell(try await options(), time: MonotonicWallClock(), on: MultiThreadedEventLoopGroup.singleton)
     }

@@ -29,6 +29,8 @@ package struct SSHAccessResolver: Sendable {
         let address: String?
     }
 
+    /// Loads the SSH configuration, and combines it with the settings and the command-line flags.
+    ///
     /// - Parameters:
     ///   - ask: prompts the user for a passphrase. Nil if no prompt is possible.
     ///   - note: prints a note about ignored options of the SSH configuration.
@@ -87,7 +89,8 @@ package struct SSHAccessResolver: Sendable {
         )
     }
 
-    /// The options that override the SSH configuration.
+    /// Returns the user, port and jump hosts from the command line or from the node's settings. These values override
+    /// the SSH configuration file.
     private func options(of sshOptions: NodeSSHSettings) -> [SSHConfigSetting] {
         var options: [SSHConfigSetting] = []
         if let user = flags.user ?? sshOptions.user { options.append(.user(user)) }
@@ -96,7 +99,7 @@ package struct SSHAccessResolver: Sendable {
         return options
     }
 
-    /// Resolves a node that serves as a gateway to other servers.
+    /// Resolves the SSH address of a node through which Evenkeel reaches other servers (a gateway).
     ///
     /// - Parameters:
     ///   - text: `[USER@]NODE[:PORT]`. A missing user or port is resolved as usual for this node.
@@ -111,7 +114,7 @@ package struct SSHAccessResolver: Sendable {
         return target
     }
 
-    /// The shell options for all targets resolved so far.
+    /// Returns the SSH connection options for every node that this resolver has resolved so far.
     package func options() async throws -> SSHNodeShell.Options {
         if let failure { throw UserError("\(failure)") }
         let ask = ask.map { ask -> SSHCredentialLoader.PassphrasePrompt in
@@ -198,7 +201,8 @@ private final class PassphraseCache: Sendable {
     }
 }
 
-/// Remembers the printed notes about the SSH configuration, so that each appears once for all nodes.
+/// Remembers which warnings about the SSH configuration were printed. So each warning is printed only once, not once
+/// for each node.
 private enum SSHConfigWarningDeduplicator {
     private static let printed = Mutex<Set<String>>([])
 

@@ -15,6 +15,8 @@ struct SSHCredentialLoader {
     private var files: [String: SSHCredential?] = [:]
     private var agentKeys: [String: [SSHPublicKey]] = [:]
 
+    /// Creates a loader of SSH credentials.
+    ///
     /// - Parameters:
     ///   - agentSocket: the socket of the user's SSH agent. Nil if there is none.
     ///   - ask: prompts for a passphrase. Nil if no prompt is possible.
@@ -24,7 +26,9 @@ struct SSHCredentialLoader {
         self.ask = ask
     }
 
-    /// - Parameter identity: the only key file to use, if the user named one. If an agent holds this key, the
+    /// Returns the credentials to try for a login to this host.
+    ///
+    /// - Parameter identity: the only key file to use, if the user named one. If an SSH agent holds this key, the
     ///   passphrase is not needed.
     mutating func credentials(_ host: ResolvedSSHHost, identity: String?) async throws -> [SSHCredential] {
         let paths = identity.map { [$0] } ?? host.identityFiles
@@ -55,8 +59,8 @@ struct SSHCredentialLoader {
         return files.filter { FileManager.default.fileExists(atPath: $0) }.map { .certificateFile(path: $0) }
     }
 
-    /// Handles the case that no key was found. If the user has named a key file, the error is reported later, at the
-    /// login. Otherwise throws now, because the login would fail on every node.
+    /// Handles the case that no SSH key was found. If the user has named a key file, returns that file anyway, so that
+    /// the login reports the error later. Otherwise throws now, because the login would fail on every node.
     private static func credentialForMissingKey(_ paths: [String], isNamed: Bool) throws -> SSHCredential {
         if isNamed, let first = paths.first { return .privateKeyFile(path: first, passphrase: nil) }
         let folder = paths.first.map { URL(filePath: $0).deletingLastPathComponent().path } ?? "~/.ssh"
@@ -91,6 +95,8 @@ struct SSHCredentialLoader {
         return files[path] ?? nil
     }
 
+    /// Reads a private key file. Nil if the key is among the keys in `held`, which the SSH agent holds.
+    ///
     /// - Parameter isNeeded: true if the user should be asked for this key's passphrase.
     private func read(_ path: String, _ held: [SSHPublicKey], isNeeded: Bool) async throws -> SSHCredential? {
         guard let keyInfo = tryOrLog({ try SSHPrivateKey.publicInfo(path) }) else {

@@ -1,4 +1,4 @@
-/// The result of a playbook's preflight checks on one node.
+/// The result of a playbook's preflight checks on one node. These checks run before any node is drained.
 package struct PlaybookPreflightResult: Hashable, Sendable {
     package struct Finding: Hashable, Sendable {
         package enum Kind: String, Sendable {
@@ -10,8 +10,8 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
         }
 
         package var kind: Kind
-        /// The identifier of the finding. A user names this identifier in a waiver to accept the finding. Contains no
-        /// spaces.
+        /// The identifier of the finding, without spaces. To accept the finding and continue anyway, a user names this
+        /// identifier in a waiver.
         package var code: String
         package var text: String
         package var fix: String

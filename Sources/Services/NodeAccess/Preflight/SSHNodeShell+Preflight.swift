@@ -16,8 +16,8 @@ package struct NodePreflightTask: Sendable {
     package var steps: [PlaybookStep]
     /// The variables for the scripts: one set for each version on the node's upgrade path.
     package var variablesPerHop: [[String: String]]
-    /// True to leave the files that were uploaded for the checks on the node. A run keeps the files, because its steps
-    /// need them next. `evenkeel plan` removes the files.
+    /// True to leave the files that were uploaded for the checks on the node. True for a run, because the run's
+    /// playbook steps need the same files next. False for `evenkeel plan`, which removes the files.
     package var keepsUploads: Bool
 
     package init(
@@ -35,7 +35,7 @@ package struct NodePreflightTask: Sendable {
 }
 
 extension SSHNodeShell {
-    /// The maximum output of one check.
+    /// The maximum size in bytes of the output of one check.
     private static let maxCheckOutputBytes = 1 << 20
 
     /// Runs the preflight checks on a node, without changing it. A lost connection is a finding, not an error.
@@ -97,8 +97,8 @@ extension SSHNodeShell {
     }
 
     private func runChecks(of job: NodePreflightTask, _ result: inout PlaybookPreflightResult) async throws {
-        // Without preflight scripts, a run does not need to test the uploads here. The run uploads the files next
-        // anyway, and stops if a file is missing.
+        // Skip the test upload if there are no preflight scripts and this check is part of a run (`keepsUploads`). The
+        // run uploads the files next anyway, and stops if a file is missing.
         if job.checks.isEmpty, job.keepsUploads { return }
         let links: UploadPreviewFolder?
         do { links = try await makeUploadPreview(for: job) } catch let problem as UploadError {
@@ -140,7 +140,7 @@ extension SSHNodeShell {
         if !hasObstacle { result.add(.init(.problem, code: check.name, text, fix: PlaybookPreflightResult.defaultFix)) }
     }
 
-    /// Runs one of Evenkeel's own scripts, which must succeed.
+    /// Runs one of Evenkeel's own scripts on the node, and returns its output. Throws if the script fails.
     func output(of step: PlaybookStep, on node: NodeSSHTarget) async throws -> String {
         let (end, tail) = try await executeWithoutLock(step, on: node, [:])
         guard let failure = end.failure(limit: step.timeout) else { return tail.text }
@@ -162,7 +162,8 @@ extension SSHNodeShell {
 }
 
 extension PlaybookPreflightResult.Finding {
-    /// The finding for a `needed` script that failed instead of answering yes or no.
+    /// The finding for a failure of the playbook's `needed` script. That script should answer whether the node needs
+    /// maintenance.
     package static func neededFailed(_ reason: String) -> Self {
         let text = "it is not known whether the node needs maintenance: \(reason)"
         return Self(.unknown, code: "needed", text, fix: PlaybookPreflightResult.defaultFix)

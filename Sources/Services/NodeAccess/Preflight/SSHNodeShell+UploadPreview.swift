@@ -2,8 +2,9 @@ import Config
 import Execution
 import SSH
 
-/// A temporary folder on a node, in which preflight scripts can see the files that the steps will upload later. Inside
-/// this folder, each file has a symbolic link under the path at which the file will be installed.
+/// A temporary folder on a node. In this folder, preflight scripts can inspect the files that the playbook steps will
+/// install later. Each file appears as a symbolic link under its future path: for example, `/etc/app.conf` appears as
+/// `FOLDER/etc/app.conf`.
 struct UploadPreviewFolder {
     var folder: String
     /// The files that were newly uploaded to the node for the checks. Paths are relative to the login user's home
@@ -12,12 +13,14 @@ struct UploadPreviewFolder {
 }
 
 extension SSHNodeShell {
-    /// A script is limited to 96 KiB. This many lines stay below that, even with long paths.
+    /// The maximum number of lines in one generated script. A script is limited to 96 KiB. This many lines stay below
+    /// that limit, even with long paths.
     private static let maxLinesPerScript = 100
 
-    /// Uploads the files of the job's steps to a staging folder on the node, and creates a folder of links to them.
+    /// Uploads the files of the playbook steps to a staging folder on the node. Then creates a folder with symbolic
+    /// links to these files, for the preflight scripts.
     ///
-    /// - Returns: nil if the job has no files or no checks.
+    /// - Returns: nil if the job has no files or no preflight scripts.
     /// - Throws: ``UploadError`` for a file that is missing locally or does not fit on the node.
     func makeUploadPreview(for job: NodePreflightTask) async throws -> UploadPreviewFolder? {
         var links: [String: String] = [:]

@@ -4,16 +4,16 @@ import Execution
 import Foundation
 package import Support
 
-/// Releases the pods of nodes whose machine is powered off, so that the pods start elsewhere. Handles only a limited
-/// number of nodes in 24 hours. Never moves the majority of the pods of a workload that needs a quorum.
+/// Removes ("releases") the pods from powered-off nodes, so that the pods start on other nodes. Handles only a limited
+/// number of nodes in 24 hours. If a workload needs a quorum, the majority of its pods is never moved.
 package struct DeadMachineController: Sendable {
-    /// The state that survives a restart of the process or its pod. Older versions wrote only the keys `freed` and
-    /// `told`.
+    /// The controller's state that survives a restart of the process or its pod. Older Evenkeel versions wrote only the
+    /// JSON keys `freed` and `told`.
     private struct PersistedState: Codable {
         struct ReleasedNode: Codable {
             var node: String
             var at: Instant
-            /// For each workload that needs a quorum: how many of its pods ran on the node.
+            /// For each workload that needs a quorum: how many of its pods ran on the dead node.
             var votingMembers: [String: Int]
 
             private enum CodingKeys: String, CodingKey {
@@ -53,7 +53,8 @@ package struct DeadMachineController: Sendable {
             ?? 0
     }
 
-    /// Releases the pods of dead nodes, one node after another, within the daily limit and the quorum limit.
+    /// Removes the pods from dead nodes, one node after another. Handles only a limited number of nodes in 24 hours,
+    /// and never moves the majority of a quorum's members.
     ///
     /// - Parameter lockHolder: the holder of Evenkeel's lock on the cluster. Nil if the lock is free.
     package mutating func reconcile(at cluster: Cluster, lockHolder: String? = nil) async throws {
@@ -87,8 +88,8 @@ package struct DeadMachineController: Sendable {
         try await save()
     }
 
-    /// Saves the node as released before releasing its pods. So the node counts toward the daily limit and the quorum
-    /// limit even if this process dies.
+    /// Removes the pods from a dead node, but first records the node in the saved state. So even if this process dies,
+    /// the node counts toward the limits on nodes per day and on lost quorum members.
     private mutating func releasePods(_ released: PersistedState.ReleasedNode, _ node: Node) async throws {
         let before = record.released
         record.released = before.filter { $0.node != node.name } + [released]
@@ -117,8 +118,8 @@ package struct DeadMachineController: Sendable {
         return Dictionary(voting.map { ("\($0)", 1) }, uniquingKeysWith: +)
     }
 
-    /// True if the quorum members that were released from a dead node must still be counted as lost. That is so while
-    /// the node is not Ready, or while their workload has too few members.
+    /// True if the quorum members (pods) that were removed from a dead node must still be counted as lost. They count
+    /// as lost while the node is not Ready, or while their workload has too few members.
     private static func stillAffectsQuorum(_ released: PersistedState.ReleasedNode, in cluster: Cluster) -> Bool {
         if released.votingMembers.isEmpty { return false }
         if cluster.node(released.node)?.ready == false { return true }
@@ -126,8 +127,8 @@ package struct DeadMachineController: Sendable {
             guard released.votingMembers["\(workload)"] != nil, let all = cluster.quorumMemberCount(of: workload) else {
                 return false
             }
-            // Also count pods on nodes that are not Ready. Those pods have not been released yet, so they are not
-            // missing members.
+            // Also count the pods on nodes that are not Ready. This controller has not removed these pods yet, so they
+            // do not count as missing quorum members.
             let placed = cluster.pods.count { pod in
                 pod.workload == workload && (pod.ready || pod.node.flatMap(cluster.node)?.ready == false)
             }
@@ -135,8 +136,8 @@ package struct DeadMachineController: Sendable {
         }
     }
 
-    /// Describes why the node must be left alone: it has a hold annotation, or another process has Evenkeel's lock on
-    /// the cluster. Nil if neither applies.
+    /// Describes why the node's pods must not be removed. Either the node has a hold annotation (`evenkeel.io/hold`),
+    /// or another process has Evenkeel's lock on the cluster. Nil if neither applies.
     private static func otherClaim(on node: Node, _ lockHolder: String?, at now: Instant) -> String? {
         if let hold = node.externalMaintenance, hold.state == .holding, !hold.isOver(at: now) {
             return "it has the annotation \(MaintenanceHoldAnnotation.annotation)"
@@ -144,8 +145,8 @@ package struct DeadMachineController: Sendable {
         return lockHolder.map { "\($0) has the cluster's lock" }
     }
 
-    /// Describes the limit that releasing this node's pods would exceed: the nodes allowed in 24 hours, or the majority
-    /// of a quorum. Nil if no limit is exceeded.
+    /// Describes the limit that would be exceeded by removing the pods from this dead node. There are two limits: a
+    /// maximum number of nodes in 24 hours, and never the majority of a quorum's members. Nil if no limit is exceeded.
     private func exceededLimit(by next: PersistedState.ReleasedNode, in cluster: Cluster) -> String? {
         let others = record.released.filter { $0.node != next.node }
         if others.count(where: { next.at.since($0.at) < Self.day }) >= settings.perDay {

@@ -2,11 +2,11 @@ package import Execution
 import Foundation
 import Support
 
-/// The side effects that `DeadMachineController` needs: releasing the pods of a powered-off node so that they start
-/// elsewhere, and storing its own state.
+/// The side effects that `DeadMachineController` needs. One is to remove the pods from a powered-off node, so that they
+/// start on other nodes. The other is to store the controller's state.
 package protocol DeadMachineHandler: HookNotificationSender {
-    /// Releases the node's pods, so that they can start elsewhere. Does so only if the command `offCheck` confirms that
-    /// the node's machine is powered off.
+    /// Removes the pods from a dead node, so that they can start on other nodes. Does so only if the command `offCheck`
+    /// confirms that the node is powered off.
     ///
     /// - Returns: a description of what was done.
     /// - Throws: `UserError` with the reason why nothing was done.
@@ -16,7 +16,7 @@ package protocol DeadMachineHandler: HookNotificationSender {
     func save(record: String) async throws
 }
 
-/// Releases pods by running `evenkeel drain` as a child process.
+/// Removes the pods from a powered-off node by running `evenkeel drain` as a child process.
 package struct DefaultDeadMachineHandler: DeadMachineHandler {
     private let program: AgentCommandRunner
     private let context: any ScheduledMaintenanceContext
@@ -27,8 +27,8 @@ package struct DefaultDeadMachineHandler: DeadMachineHandler {
 
     package func releasePods(node: String, offCheck: String) async throws -> String {
         let result = try await program.run(["drain", node, "--off-check", offCheck] + program.options)
-        // Throw `CancellationError` instead of an ordinary error. An ordinary error means that nothing was done, but a
-        // cancelled drain may have released some pods.
+        // If the task was cancelled, throw `CancellationError` instead of an ordinary error. To the caller, an ordinary
+        // error means that nothing was done. But a cancelled drain may already have removed some pods.
         try Task.checkCancellation()
         if let failure = result.failure { throw UserError(failure) }
         return result.output.trimmingCharacters(in: .newlines)

@@ -3,8 +3,9 @@ import Config
 import Execution
 
 extension HookNotificationSender {
-    /// Tells the `heartbeat` hooks that a long-running Evenkeel command, such as the agent, is alive. A failed
-    /// heartbeat is not queued for a retry, because a late heartbeat is meaningless.
+    /// Sends a sign of life to the hooks (webhooks or commands) for the `heartbeat` event. `service` names the
+    /// long-running Evenkeel command that is alive, such as the agent. A failed heartbeat is not retried, because a
+    /// late heartbeat is meaningless.
     package func sendHeartbeat(of service: String, at now: Instant) async {
         let event = HookSettings.Trigger.heartbeat.rawValue
         let notice = PendingHookNotification(event: event, at: now, text: "\(service) is running")

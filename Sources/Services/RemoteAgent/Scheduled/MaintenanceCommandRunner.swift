@@ -6,7 +6,8 @@ import Planning
 import Rollout
 import Support
 
-/// Executes scheduled maintenance by running Evenkeel commands as child processes, so that its runs are ordinary runs.
+/// Executes scheduled maintenance by running Evenkeel commands as child processes. So a scheduled run works exactly
+/// like a run that a user starts.
 package struct MaintenanceCommandRunner: ScheduledMaintenanceActions {
     package typealias EntryLoader = @Sendable () async throws -> [ScheduledMaintenance]
 
@@ -16,7 +17,10 @@ package struct MaintenanceCommandRunner: ScheduledMaintenanceActions {
 
     private static let recordName = "record.json"
 
-    /// - Parameter entries: loads the current entries. It is called again each time they are needed.
+    /// Creates the actions.
+    ///
+    /// - Parameter entries: loads the current list of scheduled maintenances. It is called again each time the list is
+    ///   needed.
     package init(
         _ program: AgentCommandRunner,
         _ context: any ScheduledMaintenanceContext,
@@ -43,8 +47,9 @@ package struct MaintenanceCommandRunner: ScheduledMaintenanceActions {
 
     // MARK: The record
 
-    /// Loads the scheduler's state, or an empty state if the file is damaged. Little is lost: the run itself records
-    /// who stopped it, and the playbook's `needed` script shows which nodes are done.
+    /// Loads the scheduler's state, or an empty state if the file is damaged. An empty state loses little information.
+    /// The run's own data says who stopped the run, and the playbook's `needed` script finds the nodes that still need
+    /// maintenance.
     package func loadRecord() async throws -> MaintenanceRecord {
         guard let text = try await context.record(named: Self.recordName) else { return MaintenanceRecord() }
         do { return try JSONDecoder().decode(MaintenanceRecord.self, from: Data(text.utf8)) } catch {
@@ -89,7 +94,8 @@ package struct MaintenanceCommandRunner: ScheduledMaintenanceActions {
             && selector == entry.entry.selector.flatMap { LabelSelector(text: $0) } ?? LabelSelector()
     }
 
-    /// True if the run has the entry's playbook and inputs. Paths may differ, because a plan makes them absolute.
+    /// True if the run has the same playbook and inputs as the scheduled maintenance `entry`. File paths may differ,
+    /// because a plan makes them absolute.
     private func usesPlaybook(_ run: RecordedRun, playbookOf entry: ScheduledMaintenance) throws -> Bool {
         let current = try playbook(of: entry)
         guard let planned = run.playbook, planned.text == current.text, planned.inputs.count == current.inputs.count
@@ -119,8 +125,8 @@ package struct MaintenanceCommandRunner: ScheduledMaintenanceActions {
         try await runCommand(arguments)
     }
 
-    /// Aborts the run only if its latest state is on this computer. A run that is stored only in the cluster needs no
-    /// abort: with no node out of service, it does not block a new run.
+    /// Aborts a stopped run, but only if the run's latest state is on this computer. A run that is stored only in the
+    /// cluster needs no abort. It has no node out of service, so it does not block a new run.
     package func discard(_ summary: RunSummary) async throws {
         guard try await context.lastRun()?.isLocal == true else { return }
         try await runCommand(["abort", "--quiet", "--maintenance=\(summary.conditions?.maintenance ?? "")"])

@@ -4,11 +4,11 @@ import Support
 
 /// Makes a plan while a maintenance window is open, and starts the run.
 ///
-/// One pass over all nodes may take several runs and several windows. The scheduler's record lists the nodes that are
-/// done in the current pass. No node is maintained twice in one window, even if the playbook's `needed` script still
-/// reports work for it.
+/// One pass over all nodes may take several runs and several maintenance windows. The scheduler's saved state lists the
+/// nodes that are done in the current pass. No node is maintained twice in one window, even if the playbook's `needed`
+/// script says that the node still needs maintenance.
 extension MaintenanceScheduler {
-    /// The maximum number of blocking findings of one plan that are sent as notifications. `evenkeel plan` shows all of
+    /// If findings block a plan, at most this many of them are sent as notifications. `evenkeel plan` shows all of
     /// them.
     static let maxObstacles = 20
 
@@ -18,15 +18,17 @@ extension MaintenanceScheduler {
         isDue(entry) && !areEntriesStale && record.open?[entry.name]?.retry.allowsRetry(at: time.now) == true
     }
 
-    /// - Parameter waiting: an earlier run that has stopped and has no node out of service. That run is aborted only if
-    ///   the new plan has work to do.
+    /// Makes a plan for the scheduled maintenance, and runs the plan if it has any nodes.
+    ///
+    /// - Parameter waiting: an earlier run that has stopped and has no node out of service. The earlier run is aborted
+    ///   only if the new plan has work to do.
     mutating func start(_ entry: ScheduledMaintenance, inPlaceOf waiting: RunSummary?) async throws {
         guard let window = record.open?[entry.name] else { return }
         if window.isWorkDone { return try await checkDoneNodes(of: entry, window) }
         let finishedNodes = Set(record.maintainedNodes?[entry.name] ?? [])
         let plan = try await actions.plan(entry, excluding: finishedNodes.union(window.skippedNodes).sorted())
-        // Decide whether to start a new pass over all nodes after this one. Nodes that were done in an earlier
-        // maintenance window may need maintenance again.
+        // Decide whether another pass over all nodes must follow the current pass. A pass can span several maintenance
+        // windows, so the nodes that were done in an earlier window may need maintenance again.
         let startsNewRound =
             !finishedNodes.isSubset(of: window.nodesDone) && (plan.usesNeededScript || window.nodesDone.isEmpty)
         if plan.nodes.isEmpty, startsNewRound {

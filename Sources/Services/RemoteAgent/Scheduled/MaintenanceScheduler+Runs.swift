@@ -2,21 +2,21 @@ import Execution
 import Rollout
 import Support
 
-/// Handles a run that has not ended.
+/// Decides what the maintenance scheduler does with an unfinished run, such as resuming or aborting the run.
 extension MaintenanceScheduler {
     enum UnfinishedRunResult {
-        /// The scheduler has tried to resume or abort the unfinished run. It must check again, because more work may be
-        /// due.
+        /// The scheduler has tried to resume or abort the unfinished run. The scheduler must now read the state again,
+        /// because more maintenance may be due.
         case acted
         /// The unfinished run stays as it is, and no other run may start.
         case blocksNewRuns
-        /// The unfinished run has no node out of service, and only waits until its maintenance may start again. Another
-        /// scheduled maintenance that is due may abort it and start its own run.
+        /// The unfinished run has no node out of service, and waits until it is allowed to continue. If another
+        /// scheduled maintenance is due, the scheduler may abort this run and start a run for the other maintenance.
         case mayBeReplaced
     }
 
-    /// Moves a user's `evenkeel pause` request into the scheduler's record. Unlike the request file, the record
-    /// survives a replacement of Evenkeel's pod.
+    /// Moves a user's `evenkeel pause` request from the request file into the scheduler's saved state. Unlike the
+    /// request file, the saved state survives a replacement of Evenkeel's pod.
     ///
     /// - Parameter run: the last run, if it has not ended.
     mutating func recordPauseRequest(of run: RunSummary?) async throws {
@@ -27,8 +27,8 @@ extension MaintenanceScheduler {
         if let run {
             record.pause = MaintenanceRecord.PendingPauseRequest(run: run.id, sessionCount: run.sessionCount, who: who)
         } else {
-            // There is no run to pause: the request came before a run started, or just as a run ended. Skip the current
-            // maintenance window instead. The next window starts as usual.
+            // The user has requested a pause, but there is no run to pause. The request came before a run started, or
+            // just as a run ended. So skip the current maintenance window instead. The next window starts as usual.
             for entry in entries where isDue(entry) && record.open?[entry.name]?.isWorkDone == false {
                 endWindow(of: entry.name, .skipped, "it was paused by \(who)")
             }
@@ -75,7 +75,7 @@ extension MaintenanceScheduler {
     }
 
     /// Resumes the run only to finish the nodes that are out of service, even outside a maintenance window. Exception:
-    /// if the policy has paused the run at the end of a window, the run waits for the next window.
+    /// a run that has stopped because its maintenance window ended waits for the next window.
     private mutating func finishOutNodes(
         of run: RunSummary,
         _ stop: RunSummary.StopCause,
@@ -109,8 +109,9 @@ extension MaintenanceScheduler {
     mutating func discard(_ run: RunSummary, as reason: String) async throws {
         let name = run.conditions?.maintenance ?? Self.generalNoticeName
         actions.log("\(name): \(run.id) is given up, as \(reason)")
-        // An aborted run normally marks its maintenance window as skipped, but only an abort by a user should do that.
-        // So remove the run from the window's record, and save the record before aborting.
+        // If a user aborts a run, the run's maintenance window is recorded as skipped. Here the scheduler itself aborts
+        // the run, so the window must not be skipped. Therefore remove the run from the window's saved state, and save
+        // that state before aborting.
         if !run.isAborting { record.open?[name]?.run = nil }
         try await actions.save(record)
         try await actions.discard(run)
@@ -144,7 +145,8 @@ extension MaintenanceScheduler {
         return .blocksNewRuns
     }
 
-    /// Adds the run's progress since the last poll to the record of the maintenance window that is open for the run.
+    /// Updates the saved state of the run's maintenance window with the progress that the run has made since the
+    /// scheduler's last poll.
     mutating func recordProgress(for run: RunSummary?) {
         let known = record.lastRun?.id == run?.id ? record.lastRun : nil
         record.lastRun = run.map(MaintenanceRecord.LastSeenProgress.init)

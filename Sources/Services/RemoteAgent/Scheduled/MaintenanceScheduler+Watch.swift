@@ -15,7 +15,7 @@ extension MaintenanceScheduler {
     /// changed or removed in the settings.
     ///
     /// - Parameter entry: the scheduled maintenance. Nil if the run only finishes the nodes that are out of service.
-    /// - Throws: the reason why the process did not start or resume the run.
+    /// - Throws: the reason why the child process did not start or resume the run.
     mutating func superviseRun(
         _ entry: ScheduledMaintenance?,
         _ work: @escaping @Sendable () async throws -> Void
@@ -47,6 +47,9 @@ extension MaintenanceScheduler {
         }
     }
 
+    /// Calls `work`, which executes a run. Meanwhile checks the settings and the clock regularly, and stops the run if
+    /// necessary.
+    ///
     /// - Returns: true if this method stopped the run.
     private func watch(
         _ entry: ScheduledMaintenance?,
@@ -77,13 +80,14 @@ extension MaintenanceScheduler {
         _ shift: Duration,
         _ nextOpening: Instant?
     ) async -> String? {
-        // Stop the run if the system clock was set. The run reads that clock only at its start and then adds the
-        // elapsed time, so it would not notice the change.
+        // Stop the run if the system clock was set forward or back. The run reads the system clock only at its start,
+        // and then adds the elapsed time. So the run itself would not notice the change.
         if max(actions.clockShift - shift, shift - actions.clockShift) > Self.maxClockShift {
             return "the clock was set"
         }
-        // Stop a run that lasts until the next maintenance window, for example because it waits for a health check or a
-        // step. The run does not know whether the `skip` setting excludes that window's date.
+        // Stop the run if it is still active when the next maintenance window opens, for example because a step hangs.
+        // The `skip` setting may forbid maintenance on the date of the new window, and the run does not know that
+        // setting.
         if let nextOpening, time.now >= nextOpening { return "the next window has opened" }
         let entries: [ScheduledMaintenance]
         do { entries = try await entriesRetryingOnce() } catch { return Task.isCancelled ? nil : "\(error)" }

@@ -38,8 +38,9 @@ extension MaintenanceScheduler {
         for entry in entries {
             let closing = entry.schedule.closing(after: now)
             applyWindowChanges(of: entry, closing: closing, at: now)
-            // Also end the recorded maintenance window if its computed closing time has changed. For a window that is
-            // always open, that time moves forward once a day. So such a window gets one result each day.
+            // End the open maintenance window if it has closed, or if its computed closing time has changed. The second
+            // case is for a window that is always open (24/7). Its computed closing time moves forward once a day, so
+            // the scheduler records one result per day for it.
             if let open = record.open?[entry.name], open.closing <= now || closing ?? open.closing != open.closing {
                 closeWindow(of: entry.name)
             }
@@ -53,8 +54,9 @@ extension MaintenanceScheduler {
         }
     }
 
-    /// Applies changed maintenance window settings, from now on and not to the past. If a window is open now under both
-    /// the old and the new settings, only its closing time changes.
+    /// Handles a change of the maintenance windows in the settings. The change applies from now on, and not to past
+    /// windows. If a window is open now under both the old and the new settings, it stays open and gets the new closing
+    /// time.
     private mutating func applyWindowChanges(of entry: ScheduledMaintenance, closing: Instant?, at now: Instant) {
         let windows = entry.entry.windows.map(\.text)
         guard record.windows?[entry.name] != windows else { return }
@@ -121,7 +123,7 @@ extension MaintenanceScheduler {
         endWindow(of: name, window.isPaused ? .skipped : .failed, text, notifies: notifies)
     }
 
-    /// Records the result of a maintenance window in which all possible work is done.
+    /// Records the result of a maintenance window after the scheduler has maintained all nodes that it could.
     mutating func endWindow(ofFinished name: String) {
         guard let window = record.open?[name] else { return }
         let done = "\(window.nodesDone.count.counted("node")) done"
@@ -135,11 +137,12 @@ extension MaintenanceScheduler {
         endWindow(of: name, .done, done)
     }
 
+    /// Ends the open maintenance window of a scheduled maintenance, and records the window's result.
+    ///
     /// - Parameters:
-    ///   - result: the result of the maintenance window. `skipped` and `failed` become `partlyDone` if any node was
-    ///     finished.
-    ///   - notifies: if true, `text` is also sent to the hooks for the `blocked` event. Pass false if they already know
-    ///     the cause.
+    ///   - result: the result to record. `skipped` and `failed` become `partlyDone` if any node was finished.
+    ///   - notifies: if true, `text` is also sent to the hooks for the `blocked` event. Pass false if the hooks were
+    ///     already notified of the cause.
     ///   - isFinal: true to keep `result` even if nodes were finished.
     mutating func endWindow(
         of name: String,
@@ -176,8 +179,8 @@ extension MaintenanceScheduler {
 }
 
 extension Optional {
-    /// Sets a value, and creates the dictionary if needed. The record's dictionaries are optional, because older
-    /// versions did not write them.
+    /// Sets a value in an optional dictionary, and creates the dictionary if it is nil. The dictionaries in the
+    /// scheduler's saved state are optional, because older Evenkeel versions did not write them.
     mutating func set<Value>(_ value: Value, for name: String) where Wrapped == [String: Value] {
         if self == nil { self = [:] }
         self?[name] = value

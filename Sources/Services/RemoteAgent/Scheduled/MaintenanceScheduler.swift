@@ -6,13 +6,13 @@ package import Support
 
 /// Runs scheduled maintenance unattended, in one maintenance window after another.
 ///
-/// Each run stores its own parameters and the reason why it stopped. A run does not sleep until the next window: it
-/// stops, and the scheduler resumes it. Before anything starts, the scheduler reads the clock, the settings and the
-/// signed orders again. Every window ends with one recorded result.
+/// Each run stores its own parameters and the reason why it stopped. A run does not sleep until the next window: the
+/// run stops, and the scheduler resumes it. Before anything starts, the scheduler reads the clock, the settings and any
+/// signed orders (instructions for the agent) again. Every window ends with one recorded result.
 ///
 /// The process may be killed at any time, because the scheduler and the run save all their state.
 package struct MaintenanceScheduler: Sendable {
-    /// The maximum time between two polls.
+    /// The maximum time between two polls, in which the scheduler checks whether maintenance is due.
     package static let pollInterval: Duration = .seconds(60)
 
     /// The name that a notification shows if it is not about one specific scheduled maintenance.
@@ -31,10 +31,12 @@ package struct MaintenanceScheduler: Sendable {
     var openEntries: Set<String> = []
     /// When the next maintenance window of any scheduled maintenance opens.
     package internal(set) var nextOpening: Instant?
-    /// The reason why the last poll could not do all due work. Nil after success.
+    /// The reason why the scheduler's last poll could not do all maintenance that was due. Nil after a successful poll.
     package private(set) var failure: String?
 
-    /// - Parameter time: must follow changes of the system clock.
+    /// Creates the scheduler.
+    ///
+    /// - Parameter time: the clock to use. When the system clock is set, this clock must show the new time.
     package init(_ actions: any ScheduledMaintenanceActions, time: any WallClock) {
         (self.actions, self.time) = (actions, time)
     }
@@ -63,7 +65,9 @@ package struct MaintenanceScheduler: Sendable {
         }
     }
 
-    /// - Returns: true if an action was taken, so that more work may be due.
+    /// Takes the scheduler's next action: handles an unfinished run, or starts a scheduled maintenance that is due.
+    ///
+    /// - Returns: true if an action was taken. More maintenance may then be due.
     private mutating func step() async throws -> Bool {
         let run = try await refreshState()
         if let run {
@@ -111,8 +115,9 @@ package struct MaintenanceScheduler: Sendable {
         return run
     }
 
-    /// Loads the scheduler's saved state, once. Until that succeeds, no result is recorded for any maintenance window,
-    /// because the saved state may already have one. Windows that pass in the meantime get their results later.
+    /// Loads the scheduler's saved state, unless it is already loaded. Until loading succeeds, the scheduler records no
+    /// result for any maintenance window, because the saved state may already contain that result. Windows that pass in
+    /// the meantime get their results later.
     private mutating func loadRecord() async throws {
         if isLoaded { return }
         do {
@@ -131,7 +136,9 @@ package struct MaintenanceScheduler: Sendable {
         }
     }
 
-    /// - Returns: the reason why the scheduled maintenances cannot be read. Nil on success.
+    /// Reads the scheduled maintenances into `entries`.
+    ///
+    /// - Returns: the reason why they cannot be read. Nil on success.
     private mutating func readEntries() async throws -> String? {
         do {
             (entries, areEntriesStale) = (try await actions.entries(), false)
@@ -189,8 +196,8 @@ package struct MaintenanceScheduler: Sendable {
         record.open?[name]?.problem = text
     }
 
-    /// Sends a notification to the hooks for the `blocked` event. The same notification is not sent again until the
-    /// next maintenance window opens.
+    /// Notifies the hooks (webhooks or commands) for the `blocked` event that maintenance cannot proceed. The same
+    /// notification is not sent again until the next maintenance window opens.
     ///
     /// - Parameter key: identifies duplicates if the text varies, for example because it contains a port number.
     mutating func notifyBlocked(_ text: String, of name: String, once key: String? = nil) {
@@ -242,6 +249,8 @@ extension MaintenanceRecord.RetryBackoff? {
         map { $0.notBefore <= now || $0.notBefore > now + Self.maxRetryDelay } ?? true
     }
 
+    /// Counts one more failure, and computes the time of the next retry.
+    ///
     /// - Parameter isFirstFree: if true, the first failure is retried without a delay.
     mutating func postpone(from now: Instant, isFirstFree: Bool = false) {
         let failures = (self?.failures ?? 0) + 1

@@ -7,7 +7,8 @@ extension [PendingHookNotification] {
     /// ConfigMap, which has a size limit.
     private static var maxCount: Int { 100 }
 
-    /// Writes the notice to the log, and queues it for the hooks that listen.
+    /// Writes the notification to the log, and queues it for the hooks (webhooks or commands) that subscribe to its
+    /// event.
     package mutating func post(_ notice: PendingHookNotification, through channel: some HookNotificationSender) {
         channel.log(notice.text)
         var notice = notice
@@ -37,6 +38,7 @@ extension [PendingHookNotification] {
 }
 
 extension String {
-    /// The first 2,000 characters. The record that stores the text must fit into a ConfigMap.
+    /// The first 2,000 characters of the text. The limit is needed because the text is saved in a ConfigMap, which has
+    /// a size limit.
     var truncatedForRecord: String { utf8.count <= 2_000 ? self : String(prefix(2_000)) }
 }

@@ -4,14 +4,16 @@ import Foundation
 package import Planning
 import Support
 
-/// The content of a standing order: a signed order to run maintenance in each maintenance window, until another order
-/// revokes it.
+/// The content of a standing order, which is a signed instruction for the agent. It tells the agent to run maintenance
+/// in each maintenance window, until another order revokes it.
 package struct RecurringAgentOrder: Hashable, Sendable, Codable {
-    /// The text of a settings file that contains only `maintenance`.
+    /// The text of a settings file that contains only the `maintenance` section.
     package let settings: String
     /// The texts of the playbooks, by the names that the settings use for them.
     private var playbooks: [String: String] = [:]
 
+    /// Reads the scheduled maintenances from a settings file, and loads their playbooks.
+    ///
     /// - Throws: `UserError` if the file has settings other than `maintenance`. Also if a playbook is missing, invalid
     ///   or unsuitable for unattended runs at a remote site.
     package init(file: String) throws {
@@ -63,15 +65,16 @@ package struct RecurringAgentOrder: Hashable, Sendable, Codable {
         }
     }
 
-    /// The files that must already exist at the site, sorted.
+    /// Returns the sorted paths of the files that the playbooks upload to the nodes. These files must already exist on
+    /// the computer of the remote agent.
     package func requiredSiteFiles() throws -> [String] {
         Set(try entries(named: "its settings").flatMap { try Self.uploads(of: playbook(of: $0), $0) }).sorted()
     }
 
-    /// Rejects node selectors with a made-up label from an anonymized snapshot. The real nodes do not have that label.
-    /// So the selector would match no node, or with `!=` all nodes.
+    /// Rejects node selectors that were copied from an anonymized snapshot. Such a snapshot has made-up labels, which
+    /// the real nodes do not have. So the selector would match no node, or with `!=` all nodes.
     ///
-    /// - Parameter isReplacement: true if a word is a made-up name in a snapshot of the site.
+    /// - Parameter isReplacement: returns true if a word is a made-up name in a snapshot of the cluster.
     /// - Throws: `UserError` for such a selector.
     package func rejectAnonymousLabels(_ isReplacement: (String) throws -> Bool) throws {
         for entry in try entries(named: "its settings") {
@@ -108,14 +111,15 @@ package struct RecurringAgentOrder: Hashable, Sendable, Codable {
         return entries
     }
 
-    /// The playbook and the inputs of each entry, for review by the signers.
+    /// Returns the playbook and the inputs of each scheduled maintenance, so that people can review them before they
+    /// sign.
     package func playbooks(named file: String) throws -> [EmbeddedPlaybook] {
         try entries(named: file).map { entry in
             EmbeddedPlaybook(file: entry.playbook, text: playbooks[entry.playbook] ?? "", inputs: entry.inputs)
         }
     }
 
-    /// Writes the playbooks to files, and returns entries that refer to these files.
+    /// Writes the playbooks to files, and returns the scheduled maintenances with the paths of these files.
     ///
     /// - Parameter folder: the folder for the playbooks.
     func writePlaybooks(to folder: String) throws -> [ScheduledMaintenanceSettings] {

@@ -9,17 +9,20 @@ package struct ScheduledMaintenance: Hashable, Sendable {
     /// top-level `windows` setting.
     package var entry: ScheduledMaintenanceSettings
     package var schedule: MaintenanceWindowSchedule
-    /// The serial number of the signed order that has set up this maintenance. Nil if the maintenance comes from the
-    /// settings file.
+    /// The serial number of the order (a signed instruction for the agent) that has set up this maintenance. Nil if the
+    /// maintenance comes from the settings file.
     package var order: Int?
 
     package init(_ entry: ScheduledMaintenanceSettings, _ schedule: MaintenanceWindowSchedule, order: Int? = nil) {
         (self.entry, self.schedule, self.order) = (entry, schedule, order)
     }
 
-    /// How far into the past the computed maintenance windows are correct, including changes of daylight saving time.
+    /// Maintenance windows are computed correctly for at most this long into the past, including changes of daylight
+    /// saving time.
     static let lookback: Duration = .seconds(360 * 86_400)
 
+    /// Computes the schedule of maintenance windows from the entry's settings.
+    ///
     /// - Throws: `UserError` for an unknown time zone.
     init(_ entry: ScheduledMaintenanceSettings, order: Int? = nil, at now: Instant) throws {
         self.init(
@@ -31,8 +34,8 @@ package struct ScheduledMaintenance: Hashable, Sendable {
 
     var name: String { entry.name }
 
-    /// True if both have the same settings and come from the same signed order, if any. Does not compare `schedule`,
-    /// because its value depends on when it was computed.
+    /// True if both scheduled maintenances have the same settings and the same `order` (the signed instruction that set
+    /// them up, if any). Does not compare `schedule`, because its value depends on when it was computed.
     func isSame(as other: ScheduledMaintenance) -> Bool { entry == other.entry && order == other.order }
 
     /// The date of `moment`, if the `skip` setting excludes that date from maintenance. Otherwise nil.
@@ -56,7 +59,8 @@ package struct MaintenancePlanSummary: Hashable, Sendable {
     /// True if the plan leaves out nodes that need a second plan afterwards, such as the node on which Evenkeel's own
     /// pod runs.
     package var hasMoreParts = false
-    /// True if the playbook has a `needed` script, so the plan contains only the nodes that need maintenance.
+    /// True if the playbook has a `needed` script, which checks whether a node needs maintenance. The plan then
+    /// contains only the nodes that need it.
     package var usesNeededScript = false
 
     package init(nodes: [String], obstacles: [String]) { (self.nodes, self.obstacles) = (nodes, obstacles) }
@@ -67,22 +71,24 @@ package struct MaintenancePlanSummary: Hashable, Sendable {
 package protocol HookNotificationSender: Sendable {
     /// The keys of the hooks that listen for this event.
     func hooks(for event: String) -> [String]
-    /// - Returns: true if the hook accepted the notice.
+    /// Sends one notification to one hook (a webhook or a command).
+    ///
+    /// - Returns: true if the hook accepted the notification.
     func deliver(_ notice: PendingHookNotification, to hook: String) async -> Bool
-    /// Writes a line to the service's log.
+    /// Writes a line to the log of the long-running Evenkeel process.
     func log(_ text: String)
 }
 
 /// All input and output of ``MaintenanceScheduler``. Nothing is cached: each call reads again.
 package protocol ScheduledMaintenanceActions: HookNotificationSender {
-    /// The scheduled maintenances. They come from the settings file or, for the agent, from a signed order that still
-    /// has enough valid signatures.
+    /// Reads the scheduled maintenances. They come from the settings file. For the agent, they come from an order (a
+    /// signed instruction), as long as that order has enough valid signatures.
     func entries() async throws -> [ScheduledMaintenance]
     func loadRecord() async throws -> MaintenanceRecord
     /// Stores the scheduler's state. The scheduler also calls this at the end of each poll, so a failed write is
     /// retried.
     func save(_ record: MaintenanceRecord) async throws
-    /// Records the time of a poll, to show that the service is alive.
+    /// Records the time of the scheduler's latest poll, to show that the scheduler is alive.
     func recordPoll(at now: Instant)
     /// How far the system clock has been changed since this process started.
     var clockShift: Duration { get }
@@ -92,7 +98,7 @@ package protocol ScheduledMaintenanceActions: HookNotificationSender {
     func lastRun() async throws -> RunSummary?
     /// Whether the run uses the same playbook and inputs that the scheduled maintenance `entry` has now.
     func isCurrent(_ run: RunSummary, for entry: ScheduledMaintenance) async throws -> Bool
-    /// The name of the requester of a pending `evenkeel pause`. Nil if there is none.
+    /// The name of the user who has requested a pause with `evenkeel pause`. Nil if no request is pending.
     var pauseRequest: String? { get }
     func clearPauseRequest() throws
 
@@ -100,8 +106,8 @@ package protocol ScheduledMaintenanceActions: HookNotificationSender {
     ///
     /// - Parameter finishedNodes: the nodes to leave out, because an earlier run has already handled them.
     func plan(_ entry: ScheduledMaintenance, excluding finishedNodes: [String]) async throws -> MaintenancePlanSummary
-    /// Runs the plan that `plan` made last, and returns when the run's process has exited. Cancelling the task stops
-    /// the run safely. The stop is then recorded as caused by the scheduler, not by a user.
+    /// Runs the plan that the method `plan` made last, and returns when the run's process has exited. Cancelling the
+    /// task stops the run safely. The stop is then recorded as caused by the scheduler, not by a user.
     ///
     /// - Throws: the failure of the process. Use `lastRun` to find out whether the run had started.
     func run(_ entry: ScheduledMaintenance) async throws

@@ -4,7 +4,7 @@ package import Execution
 package import Planning
 import Support
 
-/// The cluster's last run, with the data that ``SubprocessMaintenanceActions`` needs to resume it.
+/// The cluster's last run, with the data that ``MaintenanceCommandRunner`` needs to resume it.
 package struct RecordedRun: Sendable {
     package var summary: RunSummary
     package var playbook: EmbeddedPlaybook?
@@ -19,17 +19,18 @@ package struct RecordedRun: Sendable {
     }
 }
 
-/// The settings, records and hooks that scheduled maintenance needs, in both `evenkeel maintain` and the agent.
+/// Gives scheduled maintenance access to the settings, the saved state and the notification hooks. Used by both
+/// `evenkeel maintain` and the agent.
 package protocol ScheduledMaintenanceContext: HookNotificationSender {
     /// Reads the settings file again.
     func settings() throws -> Settings
-    /// See ``Planning/AttachedPlaybook/digest``.
+    /// Returns the digest that identifies the playbook. See ``Planning/EmbeddedPlaybook/digest``.
     func digest(of playbook: EmbeddedPlaybook) -> String
     func lastRun() async throws -> RecordedRun?
     /// Reads a state file of the scheduler from the state folder. If Evenkeel runs in a newly started pod, reads the
     /// copy in the cluster instead.
     ///
-    /// - Parameter name: the name of the file in ``Execution/ScheduledMaintenanceStateFiles/folder``.
+    /// - Parameter name: the name of the file in ``Execution/MaintenanceStateFiles/folder``.
     func record(named name: String) async throws -> String?
     /// Writes a state file of the scheduler to the state folder. If Evenkeel runs in a pod, also stores a copy in the
     /// cluster.

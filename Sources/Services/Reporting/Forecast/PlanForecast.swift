@@ -8,7 +8,7 @@ package import Planning
 /// the replacement pods are Ready. The workload is down during a round that evicts all its pods. A pod that fits on no
 /// other node is missing until its own node is back.
 package struct PlanForecast: Hashable, Sendable {
-    /// The expected impact on one workload, with each time as a range.
+    /// The expected impact of a plan on one workload. Each duration is estimated as a range from a low to a high value.
     package struct WorkloadImpact: Hashable, Sendable {
         package var down = TimeEstimate(low: 0, high: 0)
         package var belowDesired = TimeEstimate(low: 0, high: 0)
@@ -39,7 +39,7 @@ package struct PlanForecast: Hashable, Sendable {
         }
     }
 
-    /// Returns how many of these pods may be evicted at the same time.
+    /// Returns how many of the workload's `pods` the wave may evict at the same time.
     private static func maxConcurrentEvictions(
         _ pods: [Pod],
         of workload: WorkloadID,
@@ -72,13 +72,13 @@ package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
     package var workloads: [String]
     package var target: Double
     package var windowSeconds: Double
-    /// True if maintenance counts against the error budget.
+    /// True if downtime from planned maintenance counts against the error budget.
     package var plannedCounts: Bool
     /// The sum of the expected downtimes of the objective's workloads.
     package var secondsDown: TimeEstimate
     package var secondsBelowDesired: TimeEstimate
-    /// The error budget in seconds for the objective's whole rolling period, summed over all workloads of the
-    /// objective.
+    /// The error budget: the downtime in seconds that the objective (SLO) allows in its rolling period, summed over all
+    /// its workloads.
     package var secondsAllowed: Double
     /// The expected downtime as a fraction of `secondsAllowed`. 0 if the objective does not count downtime from planned
     /// maintenance.
@@ -86,7 +86,8 @@ package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
     /// The workloads of the objective that are expected to be down.
     package var downWorkloads: [String]
 
-    /// Returns nil if the objective selects no workload of the cluster.
+    /// Predicts how much of the error budget of one objective (SLO) the plan will spend. Returns nil if the objective
+    /// selects no workload of the cluster.
     package init?(_ named: WorkloadSLO, _ forecast: PlanForecast, in cluster: Cluster) {
         let matching = cluster.workloads.keys.filter { named.matches($0) && cluster.workloads[$0]?.replicas != nil }
             .sorted()

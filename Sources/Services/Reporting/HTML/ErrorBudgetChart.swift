@@ -5,7 +5,7 @@ import ClusterModel
 /// shows the whole budget being spent at a constant rate.
 struct ErrorBudgetChart {
     let objective: AvailabilityReport.SLOResult
-    /// The path of the objective in the report's JSON.
+    /// The JSON path of the availability objective within the report's JSON data.
     let path: String
     let page: HTMLPageContext
 

@@ -40,7 +40,7 @@ package struct HTMLPageContext: Sendable {
     func timeText(_ instant: Instant) -> String { localTime.text(instant) }
     func timeText(_ text: String) -> String { Instant(text: text).map(timeText) ?? text }
 
-    /// Renders a timestamp of the JSON as a `<time>` element.
+    /// Renders a timestamp from the report's JSON data as an HTML `<time>` element.
     package func time(_ text: String) -> HTMLMarkup { "<time datetime=\"\(text)\">\(timeText(text))</time>" }
 
     /// Marks a name so that browsers do not translate it.
@@ -48,7 +48,8 @@ package struct HTMLPageContext: Sendable {
 
     // MARK: Figures that a program can compare with the JSON
 
-    /// Renders a figure as a `<data>` element, with its exact value and its path in the JSON.
+    /// Renders a number of the report as a `<data>` element. The attributes contain the exact value, and the number's
+    /// path in the report's JSON data.
     func figure(_ figure: ReportNumber, at path: String) -> HTMLMarkup {
         guard let value = figure.value, let text = figure.text else { return "—" }
         let number = if case .count(let count) = figure { "\(count)" } else { "\(value)" }
@@ -115,6 +116,8 @@ package struct HTMLPageContext: Sendable {
             """
     }
 
+    /// Renders an HTML table with a caption.
+    ///
     /// - Parameters:
     ///   - heads: the column headings in English. An empty string omits a heading.
     ///   - left: the number of leading columns that are left-aligned.
@@ -132,7 +135,9 @@ package struct HTMLPageContext: Sendable {
             """
     }
 
-    /// - Parameter style: `good`, `bad`, `warn` or `plain`.
+    /// Renders a short text as a colored badge.
+    ///
+    /// - Parameter style: the CSS class: `good`, `bad`, `warn` or `plain`.
     package func badge(_ text: String, _ style: String) -> HTMLMarkup {
         "<span class=\"badge \(style)\">\(localize(text))</span>"
     }

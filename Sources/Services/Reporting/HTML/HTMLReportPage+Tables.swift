@@ -144,7 +144,7 @@ extension HTMLReportPage {
             "<h3>\(page.localize("Nodes"))</h3>\(page.table("Nodes", ReportColumns.nodes, listed, of: "nodes"))\(page.truncatedTableNote(omits))"
     }
 
-    /// The availability that external probes measured, compared with the readiness of the pods.
+    /// A table that compares two measurements of availability: by external probes, and by the readiness of the pods.
     var probes: HTMLMarkup {
         report.probes.isEmpty
             ? ""

@@ -7,9 +7,9 @@ package struct HTMLReportPage {
     let report: AvailabilityReport
     let page: HTMLPageContext
 
-    /// The maximum number of readiness charts on the page, one per affected workload. If more than `maxCharts`
-    /// workloads are affected, the page shows an overview chart, followed by only `maxChartsWithOverview` readiness
-    /// charts.
+    /// Limits for the number of readiness charts on the page. Up to `maxCharts` affected workloads each get their own
+    /// chart. With more affected workloads, the page shows one overview chart and only `maxChartsWithOverview`
+    /// readiness charts.
     private static let (maxCharts, maxChartsWithOverview) = (12, 6)
 
     package static func render(_ report: AvailabilityReport, language: ReportLanguage) -> String {

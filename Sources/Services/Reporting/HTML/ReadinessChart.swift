@@ -47,7 +47,8 @@ struct ReadinessChart {
         return "\(text) · \(page.localize("Budget")): \(page.untranslated(workload.budgets.joined(separator: ", ")))"
     }
 
-    /// Returns the interval from shortly before the first degraded segment to shortly after the last.
+    /// Returns the time range that the chart shows. The range begins shortly before the workload was first degraded,
+    /// and ends shortly after it was last degraded.
     private func degradedInterval(_ pieces: [ReadinessInterval]) -> TimeRange? {
         let bad = pieces.filter(\.isDegraded)
         guard let first = bad.first?.interval.start, let last = bad.last?.interval.end else { return nil }
@@ -71,8 +72,8 @@ struct ReadinessChart {
         }.joined
     }
 
-    /// Draws one segment: grey if unobserved, red if the workload was down, otherwise as high as the number of healthy
-    /// pods.
+    /// Draws one time segment of the chart as a block. The block is grey if the workload was not observed, and red if
+    /// it was down. Otherwise its height shows the number of healthy pods.
     private func block(_ piece: ReadinessInterval, _ axis: TimeAxis, _ maxCount: Int) -> HTMLMarkup {
         let x = axis.x(piece.interval.start)
         let width = max(piece.isDegraded ? 3 : 1, axis.x(piece.interval.end) - x)

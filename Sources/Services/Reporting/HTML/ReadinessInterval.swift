@@ -8,8 +8,8 @@ struct ReadinessInterval {
     var wanted: Int
     var minHealthy: Int?
     var isBelowBudget: Bool
-    /// True if the segment merges many short changes, so that the workload had the shown readiness during only parts of
-    /// the interval.
+    /// True if this segment stands for many short changes of readiness that were merged. The workload then had the
+    /// shown readiness during only parts of the interval.
     var isIntermittent: Bool
 
     var isDown: Bool { healthy == 0 && wanted > 0 }

@@ -32,7 +32,8 @@ enum KoreanFindingTranslations {
         "pods": "파드",
     ]
 
-    /// Headlines for groups of findings. A headline follows a count such as `파드 2개: `.
+    /// The Korean headlines for groups of findings. Each headline is printed after a count, such as `파드 2개: ` ("2 pods:
+    /// ").
     private static let headlines: [String: String] = [
         "will start from the beginning": "작업을 처음부터 다시 시작합니다",
         "may take the API down while it is out": "서비스에서 빠진 동안 API가 중단될 수 있습니다",
@@ -279,8 +280,8 @@ enum KoreanFindingTranslations {
         "Elasticsearch is green": "Elasticsearch가 green 상태임",
     ]
 
-    /// The Korean texts of the reasons why a pod fits on no other node, or cannot stay Pending until its own node is
-    /// back. In a message, each text comes after a name.
+    /// The Korean texts of scheduling problems. They say why a pod fits on no other node, or why it cannot stay Pending
+    /// until its own node is back. In a message, each text comes after a name.
     private static let scheduling: [String: String] = [
         "can run on no other node: …": "다른 노드에서 실행할 수 없습니다. $1",
         "can run on no other node: …; and it cannot wait for ……": "다른 노드에서 실행할 수 없습니다. $1. $2 노드의 복귀를 기다릴 수도 없습니다$3",

@@ -18,7 +18,7 @@ package enum KoreanHTMLTranslations {
         "being checked": "확인 중",
         "returning": "복귀 중", "back in service": "서비스 복귀", "done": "완료", "FAILED": "실패", "skipped": "건너뜀",
         "not done": "끝내지 못함", "not known": "알 수 없음", "no data": "데이터 없음", "none": "없음",
-        // The report's summary.
+        // Texts of the report's summary.
         "Availability report": "가용성 보고서", "Objectives": "목표 대비 가용성", "What was down": "중단 내역",
         "What was done": "수행한 작업", "What the figures mean": "지표 정의",
         "Made by Evenkeel from its own records. All figures are also in this file as JSON.":
@@ -31,12 +31,12 @@ package enum KoreanHTMLTranslations {
         "of the observed time": "관측 시간 기준", "Downtime in total": "총 중단 시간", "planned": "계획", "unplanned": "비계획",
         "Mean time to repair": "평균 복구 시간(MTTR)", "Maintenance of nodes": "노드 점검", "failed": "실패",
         "Notices of steps": "단계의 알림", "Notice": "알림",
-        // Availability objectives.
+        // Texts about availability objectives (SLOs).
         "No objective is set for these workloads.": "설정된 가용성 목표가 없습니다.", "maintenance counted": "점검 시간 포함",
         "maintenance excluded": "점검 시간 제외", "without maintenance": "점검 제외 시", "with maintenance": "점검 포함 시",
         "Objective": "대상", "Target": "목표치", "Observed": "관측률", "Error budget: spent": "오류 예산: 사용", "Left": "잔여",
         "Allowed": "허용",
-        // Outages and maintenance work.
+        // Texts about outages and maintenance work.
         "No workload was down or below a budget.": "중단되거나 최소 파드 수에 미달한 워크로드가 없습니다.",
         "No data of workloads.": "워크로드 데이터가 없습니다.",
         "All other workloads stayed healthy, as far as health checks tell.": "그 밖의 워크로드는 상태 검사 기준으로 계속 정상이었습니다.",
@@ -54,7 +54,7 @@ package enum KoreanHTMLTranslations {
         "At most": "최대",
         "By ready pods": "준비된 파드 기준", "Failed checks": "확인 실패", "drain": "드레인", "service": "작업", "reboot": "재부팅",
         "verify": "검증", "return": "복귀", "recovery": "회복",
-        // Charts.
+        // Texts of the charts.
         "Nodes over time": "노드별 작업 일정", "Parts of each node's time": "노드별 시간 구성",
         "Readiness of the affected workloads": "영향을 받은 워크로드의 준비 상태", "Error budget over time": "오류 예산 추이",
         "Durations by step": "단계별 소요 시간", "Seen from outside": "외부 측정 결과",

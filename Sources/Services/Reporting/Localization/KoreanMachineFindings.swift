@@ -1,5 +1,5 @@
 extension KoreanFindingTranslations {
-    /// The Korean texts of findings about playbooks and the machines of the nodes.
+    /// The Korean texts of findings about playbooks, and about the hosts on which the nodes run.
     static let machines: [String: String] = [
         "1 check": "검사 1개", "… checks": "검사 $1개", "1 requirement": "요구 사항 1개", "… requirements": "요구 사항 $1개",
         "of the playbook is not met": "플레이북의 조건이 충족되지 않습니다", "of the playbook are not met": "플레이북의 조건이 충족되지 않습니다",

@@ -2,13 +2,14 @@
 ///
 /// Each phrase is matched by its English text, in which `…` stands for a name, a number or another phrase.
 package enum KoreanProgressTranslations {
-    /// - Returns: nil if no phrase matches the text.
+    /// Translates an English text into Korean. Returns nil if no known text or phrase matches.
     package static func translation(of text: String) -> String? {
         KoreanHTMLTranslations.translations[text] ?? phrase(of: text)
     }
 
-    /// Translates a phrase or a duration, including the values of the phrase's placeholders. Does not use the
-    /// translations of single words. Otherwise a node named `Zone`, for example, would have its name translated.
+    /// Translates a phrase or a duration into Korean, including the values of the phrase's placeholders. Does not use
+    /// the table of single words, because a value may be a name. For example, the name of a node called
+    /// `ZoneStatistics` must not be translated.
     private static func phrase(of text: String) -> String? {
         if let length = KoreanHTMLTranslations.duration(text) { return length }
         for phrase in phrases {
@@ -220,7 +221,7 @@ package enum KoreanProgressTranslations {
         Phrase("… of … people have signed it", "서명해야 하는 $2명 중 $1명이 서명했습니다"),
     ]
 
-    /// Log lines, in the order of `RunLogFormatter`.
+    /// The phrases of a run's log lines, in the order in which `RunLogFormatter` defines them.
     private static let logLines = [
         Phrase("wave …: checked on the live cluster, starts now", "웨이브 $1: 현재 클러스터에서 확인했고, 지금 시작합니다"),
         Phrase(

@@ -23,7 +23,8 @@ package enum ReportLanguage: String, Hashable, Sendable, CaseIterable {
             : KoreanHTMLTranslations.translations[message.id] ?? KoreanFindingTranslations.translations[message.id]
     }
 
-    /// Returns the IDs of the message and its nested messages that have no translation. Names and commands are ignored.
+    /// Returns the IDs of all messages without a translation, among `message` and the messages nested in it. Names and
+    /// commands need no translation, so they are ignored.
     package func untranslatedIDs(in message: LocalizableMessage) -> [String] {
         let hasWords = message.literals.contains { $0.contains(where: \.isLetter) }
         let own = self != .en && hasWords && translation(of: message) == nil ? [message.id] : []

@@ -6,10 +6,11 @@ package struct RecentBurnRate: Hashable, Sendable {
     /// The objective's name as written in the settings.
     package var name: String
     package var availability: Double
-    /// The length of the interval.
+    /// The length of the recent interval over which the burn rate is computed.
     package var length: Duration
     package var spent: Duration
-    /// The downtime that the objective allows in the interval, summed over all its workloads.
+    /// The downtime that the objective (SLO) allows in the measured interval, summed over all workloads of the
+    /// objective.
     package var allowed: Duration
     /// The workloads that had downtime.
     package var workloads: [WorkloadID]

@@ -6,9 +6,9 @@ extension AvailabilityHistory {
     /// report also shows the rate for the objective's own rolling period.
     private static let burnWindows: [Duration] = [.seconds(3600), .seconds(86_400), .seconds(259_200)]
 
-    /// Evaluates an availability objective (SLO) over its rolling period, which ends with the report's period. If the
-    /// report's period is longer, evaluates that whole period instead. Nil if the objective is outside the report's
-    /// scope.
+    /// Evaluates an availability objective (SLO). The evaluated time range ends when the report's `period` ends. Its
+    /// length is the objective's rolling period or the report's period, whichever is longer. Nil if the objective is
+    /// about workloads that the report does not cover.
     func objective(
         _ named: WorkloadSLO,
         about focus: ReportScope,
@@ -61,8 +61,9 @@ extension AvailabilityHistory {
         let availability = objective.countsPlanned ? tally.availability : tally.availabilityWithoutPlanned
         guard let availability else { return nil }
         if !budget.isMet { return false }
-        // The error budget is not overspent, but the observed availability may still be below the target. The result
-        // then depends on what happened in the unobserved time, so it is unknown.
+        // The error budget is not overspent, but that alone does not prove that the objective was met. Enough of the
+        // time must have been observed, and the observed availability must reach the target. Otherwise the result
+        // depends on the unobserved time, and is unknown.
         return MonitoringCoverageThreshold.isEnough(tally.coverage) && availability >= objective.availability
             ? true : nil
     }
@@ -101,7 +102,8 @@ extension AvailabilityHistory {
         }
     }
 
-    /// Sums the availability figures of the workloads, and the time for which they existed in the window.
+    /// Sums the availability figures of the workloads in the time range `window`. Also sums how long each workload
+    /// existed in that range.
     private func total(of workloads: [WorkloadID], in window: TimeRange) -> (tally: AvailabilityTotals, time: Duration)
     {
         var (tally, time) = (AvailabilityTotals(), Duration.zero)

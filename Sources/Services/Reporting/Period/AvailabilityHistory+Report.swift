@@ -113,8 +113,8 @@ extension AvailabilityHistory {
         }.map(\.element)
     }
 
-    /// Returns the nodes that are included in the report's count of node maintenances. A report on selected workloads
-    /// has no table of nodes, but its count still includes all nodes.
+    /// Returns the nodes whose maintenances are counted in the report's totals. Usually these are the nodes that the
+    /// report lists (`listed`). A report on selected workloads lists no nodes, so all known nodes are counted instead.
     private func maintainedNodes(
         _ listed: [AvailabilityReport.Node],
         in window: TimeRange,

@@ -41,7 +41,8 @@ extension ReportScope {
 
     func includes(node: String) -> Bool { if case .node(let name) = self { name == node } else { true } }
 
-    /// True if the event, an eviction or deletion of a pod, is within the report's scope.
+    /// True if the report covers this eviction or deletion of a pod. A report can be limited to one node or to some
+    /// workloads.
     func includes(_ event: RunEvent, _ owners: PodOwnerResolver) -> Bool {
         switch self {
         case .everything: true

@@ -46,11 +46,12 @@ package struct AvailabilityHistory: Sendable {
     package var recipient = CustomerContractInfo()
     /// The number of runs that were removed from the journal.
     package var missingRuns = 0
-    /// The ID of the only run that a report lists. Nil lists every run of the period.
+    /// If set, reports list only the run with this ID. If nil, reports list every run of their period.
     private(set) var onlyRun: String?
     /// All recorded runs, the earliest first.
     let runs: [AnalyzedRun]
-    /// The intervals in which runs had any node out of service, slightly extended because clocks may differ.
+    /// The intervals in which runs had any node out of service. Each interval is slightly extended, because the clocks
+    /// behind different records may differ.
     private let outOfServiceIntervals: [TimeRange]
     /// The intervals in which a node with an API server or an etcd member was out of service.
     let controlPlaneMaintenance: [TimeRange]
@@ -71,6 +72,8 @@ package struct AvailabilityHistory: Sendable {
     /// The measurements of the external probes, sorted by workload and probe name.
     let probes: [ProbeMeasurements]
 
+    /// Combines the records of runs, of `evenkeel watch` and of probes into one history.
+    ///
     /// - Parameter now: the time up to which unfinished intervals are counted.
     package init(
         cluster: String,
@@ -146,17 +149,17 @@ package struct AvailabilityHistory: Sendable {
         workload.kind == "DaemonSet" ? outOfServiceIntervals : disruptions.intervals(workload)
     }
 
-    /// Returns from when on records must be loaded, to classify all outages after `start` as planned or unplanned. If a
-    /// run may still affect workloads at `start`, the result is shortly before that run began. The classification needs
-    /// the beginning of each outage, and the workload's health before the run.
+    /// Returns the earliest time from which records must be loaded for a report that begins at `start`. To classify an
+    /// outage as planned, the report needs the outage's beginning and the workload's health before the run. So if a run
+    /// may still affect workloads at `start`, the result is shortly before that run began.
     package static func earliestRelevantInstant(of runs: [RunEntry], reachingTo start: Instant, now: Instant) -> Instant
     {
         let reach = runs.map { VoluntaryDisruptions.impactInterval(of: $0.maintenanceInterval(now: now)) }.union
         return reach.first { $0.containsInstant(start) }?.start ?? start
     }
 
-    /// Returns the workloads whose outages may cross the start or the end of the window. Records outside the window are
-    /// needed to know how long these outages lasted.
+    /// Returns the workloads that may have been down at the start or the end of the time range `window`. To know how
+    /// long these outages lasted, records from outside the range are needed.
     package func crossingOutages(of window: TimeRange) -> (start: Set<WorkloadID>, end: Set<WorkloadID>) {
         var (start, end): (Set<WorkloadID>, Set<WorkloadID>) = ([], [])
         for (id, timeline) in workloads {
@@ -179,8 +182,8 @@ package struct AvailabilityHistory: Sendable {
         return ledger
     }
 
-    /// Returns the runs that a report on the window lists. This includes a run that crashed at once and has no
-    /// duration.
+    /// Returns the runs that a report on the time range `window` lists. This includes a run that crashed at once and
+    /// has no duration.
     func listedRuns(in window: TimeRange) -> [AnalyzedRun] {
         if let onlyRun { return runs.filter { $0.run.id == onlyRun } }
         return runs.filter { !$0.isCordonOnly }.filter {
@@ -188,7 +191,8 @@ package struct AvailabilityHistory: Sendable {
         }
     }
 
-    /// Returns the workload's availability figures for the part of the window in which it existed.
+    /// Returns the workload's availability figures for the time range `window`. Only the time in which the workload
+    /// existed is counted.
     func tally(of id: WorkloadID, in window: TimeRange) -> AvailabilityTotals {
         AvailabilityTotals(
             own: workloads[id],
@@ -199,13 +203,14 @@ package struct AvailabilityHistory: Sendable {
         )
     }
 
-    /// Returns the part of the window in which the workload may have existed. Nil for a kind without a replica count.
+    /// Returns the part of the time range `window` in which the workload may have existed. Nil if the workload's kind
+    /// has no replica count.
     func presence(of id: WorkloadID, in window: TimeRange) -> TimeRange? {
         workloads[id]?.presence(in: window, observed: observedIntervals)
     }
 
-    /// True if the workload has records from before the end of `window`. False if the workload was scaled to zero
-    /// during all of `window`.
+    /// True if health data of the workload was recorded before the end of the time range `window`. Exception: false if
+    /// the workload was scaled to zero during the whole range.
     func hasRecords(_ id: WorkloadID, in window: TimeRange) -> Bool {
         if let own = workloads[id], !own.isWanted(in: window) { return false }
         let timelines =
@@ -228,7 +233,7 @@ package struct AvailabilityHistory: Sendable {
         return lost.isEmpty ? nil : Set(lost.map(\.node)).sorted()
     }
 
-    /// When the node was out of service.
+    /// Returns the periods in which the node was cordoned.
     func outOfServiceIntervals(of node: String) -> [NodeCordonPeriod] { outOfServiceByNode[node, default: []] }
 }
 

@@ -3,6 +3,8 @@ import ClusterModel
 
 /// Decides whether enough of a period was observed for a figure to represent the whole period.
 package enum MonitoringCoverageThreshold {
+    /// True if at least 90 % of the time was observed.
+    ///
     /// - Parameter share: the observed fraction of the time, from 0 to 1. Nil if there was nothing to observe.
     package static func isEnough(_ share: Double?) -> Bool { share ?? 0 >= 0.9 }
 }
@@ -11,7 +13,8 @@ extension AvailabilityReport {
     /// The availability figures of one workload, node or probe, or the total of several.
     package struct AvailabilityStatistics: Hashable, Sendable, Codable {
         package var secondsObserved: Double
-        /// The observed fraction of the period. Time before the object existed is not counted.
+        /// The fraction of the report's period in which the workload, node or probe was observed. Time before it
+        /// existed is not counted.
         package var coverage: Double?
         package var secondsUnobserved: Double
         package var secondsDown: Double
@@ -60,7 +63,7 @@ extension AvailabilityReport {
     package struct SLOResult: Hashable, Sendable, Codable {
         /// The workload pattern as written in the settings. The pattern may match several workloads.
         package var workload: String
-        /// The workloads that matched.
+        /// The workloads that match the objective's workload pattern.
         package var workloads: [String]
         package var target: Double
         /// The length of the rolling period over which the objective applies, in seconds.
@@ -78,7 +81,8 @@ extension AvailabilityReport {
         package var withPlanned: ErrorBudgetUsage
         package var withoutPlanned: ErrorBudgetUsage
         package var secondsUnobserved: Double
-        /// The observed fraction of the evaluated time. Nil if no workload existed.
+        /// The fraction of the objective's evaluated time range in which the workloads were observed. Nil if no
+        /// workload existed.
         package var coverage: Double?
         package var burnRates: [BurnRate]
         /// The consumption of the error budget, outage by outage.
@@ -101,8 +105,8 @@ extension AvailabilityReport {
         package var spentShare: Double?
     }
 
-    /// An outage that used a part of the error budget. Also has the total that all outages had used when this outage
-    /// ended.
+    /// One outage that used a part of the error budget. Also contains the running total of the used budget at the end
+    /// of this outage.
     package struct ErrorBudgetCost: Hashable, Sendable, Codable {
         package var from: String
         package var to: String

@@ -29,7 +29,8 @@ extension AvailabilityReport {
 }
 
 extension AvailabilityHistory {
-    /// Returns the node's report entry. Nil if the node neither existed nor was out of service in the window.
+    /// Returns the report's entry for the node. Nil if, during the time range `window`, the node did not exist and was
+    /// not out of service.
     func node(_ name: String, in window: TimeRange) -> AvailabilityReport.Node? {
         let absences = outOfServiceIntervals(of: name)
         let out = absences.map(\.interval).union
@@ -51,7 +52,8 @@ extension AvailabilityHistory {
         )
     }
 
-    /// Returns the node's availability figures for the part of the window in which it existed.
+    /// Returns the node's availability figures for the time range `window`. Only the time in which the node existed is
+    /// counted.
     func tally(ofNode name: String, in window: TimeRange) -> AvailabilityTotals {
         AvailabilityTotals(
             own: nodes[name],

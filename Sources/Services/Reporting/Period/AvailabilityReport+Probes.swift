@@ -55,7 +55,9 @@ extension AvailabilityReport {
 }
 
 extension AvailabilityReport.Probe {
-    /// - Parameter ready: the figures of the same workload according to its ready pods.
+    /// Computes the report's figures for one probe in the time range `window`.
+    ///
+    /// - Parameter ready: for comparison, the availability of the same workload according to the readiness of its pods.
     init(_ record: ProbeMeasurements, in window: TimeRange, maintenance: [TimeRange], ready: AvailabilityTotals?) {
         // Extend each maintenance interval by one probe interval. The probe notices the end of an outage only with its
         // next attempt, and that delay must not count as unplanned downtime.

@@ -8,8 +8,9 @@ extension AvailabilityReport {
     package struct Run: Hashable, Sendable, Codable {
         package var id: String
         package var purpose: String
-        /// The display name of a rollback, or of a trial upgrade (a control-plane upgrade that can still be rolled
-        /// back). For these runs, `purpose` only has the general value "service". Nil for other runs.
+        /// The display name for two special kinds of run: a control-plane upgrade that can still be rolled back, and
+        /// its rollback. Nil for other runs. The `purpose` field cannot identify these two kinds, because it is
+        /// "service" (general maintenance) for both.
         package var label: String?
         package var startedBy: String
         package var startedAt: String
@@ -21,7 +22,7 @@ extension AvailabilityReport {
         package var nodes: Int
         package var returned: Int
         package var failed: Int
-        /// The requested nodes that were skipped.
+        /// The nodes that the user selected for the run, but that were skipped.
         package var skippedNodes: [SkippedNodeEntry]
         /// Every node that turned NotReady during the run; absent if none did.
         package var nodesNotReady: [NotReadyPeriod]?
@@ -66,8 +67,8 @@ extension AvailabilityReport {
         package var outOfService: Double
         package var drain: Double
         package var service: Double
-        /// The seconds that the node's reboot took. This time and `verify` are also included in the duration of the
-        /// maintenance phase.
+        /// The seconds that the node's reboot took. The duration of the maintenance phase already includes this time,
+        /// and also the time in `verify`.
         package var reboot: Double
         package var verify: Double
         package var `return`: Double
@@ -99,7 +100,9 @@ extension AvailabilityReport {
 }
 
 extension AnalyzedRun {
-    /// - Parameter timelines: the timelines of the nodes in the report's scope.
+    /// Summarizes this run for a period report.
+    ///
+    /// - Parameter timelines: the timelines of the nodes that the report covers.
     func summary(
         _ timelines: [NodeTimeline],
         about focus: ReportScope,
@@ -184,8 +187,8 @@ extension AnalyzedRun {
             case .waveAdmitted:
                 if let begun = since { sum += entry.at.since(begun) }
                 since = nil
-            // The run was stopped or killed, and is now resumed. Do not count the time without a process as waiting
-            // between waves.
+            // The run was stopped or killed, and is now resumed. The time in which no process executed the run must not
+            // count as waiting between waves.
             case .resumed: since = since.map { _ in entry.at }
             default: break
             }

@@ -29,7 +29,7 @@ extension AvailabilityReport {
 }
 
 extension AvailabilityReport {
-    /// The outages that began before the run cordoned its first node. The run did not cause them.
+    /// The outages that began before the run cordoned its first node. The run did not cause these outages.
     var preexistingOutages: [(path: String, workload: String, outage: Outage)] {
         let cordon = run?.maintenances.flatMap { $0.spans.map(\.from) }.min() ?? period.to
         return outages.filter { $0.outage.from <= cordon }
@@ -55,13 +55,13 @@ extension AvailabilityReport.Run {
     /// The run's title, such as `Upgrade to v1.36.2`.
     var title: String { label ?? purposeTitle }
 
-    /// The run's title for CSV output. Unlike `title`, it is "Maintenance" for trial upgrades (which can still be
-    /// rolled back) and for rollbacks too. Users' scripts select CSV rows by this text.
+    /// The run's title for CSV output. Unlike `title`, this is just "Maintenance" for a rollback, and for an upgrade
+    /// that can still be rolled back. The text must stay the same, because users' scripts select CSV rows by it.
     var purposeTitle: String {
         purpose == "service" ? "Maintenance" : purpose.prefix(1).uppercased() + purpose.dropFirst()
     }
 
-    /// The run's state, in the words of `evenkeel status`.
+    /// The run's state, named as in the output of `evenkeel status`.
     var stateLabel: String {
         switch state {
         case .interrupted: reason == SingleRunReport.Run.State.aborted ? "aborted" : "paused"

@@ -20,10 +20,10 @@ extension AvailabilityReport {
     package struct Outage: Hashable, Sendable, Codable {
         package var from: String
         package var to: String
-        /// The observed downtime.
+        /// The observed length of the outage, in seconds.
         package var seconds: Double
-        /// True if the outage is attributed to a run's maintenance. Only the part of the outage within the report's
-        /// period is considered, and all of that part must be planned.
+        /// True if a run's maintenance accounts for the whole outage. If the outage extends beyond the report's period,
+        /// only the part within the period is considered.
         package var planned: Bool
         /// True if the end of the outage was observed, even if the end was after the report's period.
         package var over: Bool
@@ -40,7 +40,7 @@ extension AvailabilityReport {
         package var node: String
     }
 
-    /// A workload's readiness from one instant until the next entry.
+    /// A workload's readiness at one instant. The values are valid until the time of the next sample.
     package struct ReadinessSample: Hashable, Sendable, Codable {
         package var at: String
         /// The number of healthy pods. Nil if the workload was not observed.

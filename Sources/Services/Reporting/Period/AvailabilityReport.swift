@@ -10,7 +10,8 @@ package struct AvailabilityReport: Hashable, Sendable, Codable {
     package var customer: String?
     package var contract: String?
     package var period: Period
-    /// The totals of all workloads, or the figures of the node if the report covers one node.
+    /// The availability figures, summed over all workloads. If the report covers only one node, the figures of that
+    /// node.
     package var totals: AvailabilityStatistics
     package var changes: MaintenanceCounts
     package var observation: MonitoringCoverage

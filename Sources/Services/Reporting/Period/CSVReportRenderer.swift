@@ -60,7 +60,8 @@ package enum CSVReportRenderer {
             }.joined(separator: ",")
         }
         let text = ([columns.joined(separator: ",")] + lines).map { $0 + "\r\n" }.joined()
-        // Without a byte order mark, Excel decodes non-ASCII text with the machine's legacy code page instead of UTF-8.
+        // Add a byte order mark if the text is not pure ASCII. Without the mark, Excel decodes the text with the
+        // computer's legacy code page instead of UTF-8.
         return text.utf8.allSatisfy { $0 < 0x80 } ? text : "\u{FEFF}" + text
     }
 

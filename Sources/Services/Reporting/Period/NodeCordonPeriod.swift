@@ -4,12 +4,13 @@ import ClusterModel
 /// A period in which a node was out of service: from its cordon to its uncordon, by Evenkeel or by any other actor.
 struct NodeCordonPeriod {
     var interval: TimeRange
-    /// The part of the period in which the run or a person worked on the node. A run may end and leave the node
-    /// cordoned. If the node fails after that, the downtime counts as unplanned.
+    /// The part of the cordon period in which a run or a person worked on the node. This part can be shorter than the
+    /// whole period, because a run may end and leave the node cordoned. If the node fails after the run's end, the
+    /// downtime counts as unplanned.
     private(set) var maintenanceInterval: TimeRange
     /// True if Evenkeel drained the node, in a run or in a manual drain.
     var isMaintenance: Bool
-    /// The node failed in the run.
+    /// True if the node's maintenance failed in the run.
     var failed: Bool
     /// The last time at which the node is known to have been cordoned. Set only if the uncordon was not recorded.
     private var knownCordonedUntil: Instant?
@@ -37,8 +38,9 @@ struct NodeCordonPeriod {
             let cordons = seen.outages(in: TimeRange(from: first, to: now)).map {
                 TimeRange(from: $0.start, to: $0.end)
             }
-            // Skip a cordon that `evenkeel watch` saw if it begins within a period that a run or a manual drain has
-            // recorded. Both records describe the same cordon, even if `evenkeel watch` saw the uncordon later.
+            // Do not count a cordon twice. Skip a cordon that `evenkeel watch` saw, if it begins within a period that a
+            // run or a manual drain has recorded. Both records describe the same cordon, even if their end times
+            // differ.
             all[node, default: []] += cordons.filter { cordon in !known.contains { $0.containsStart(of: cordon) } }.map
             {
                 NodeCordonPeriod(interval: $0, isMaintenance: false, failed: false)
@@ -53,6 +55,8 @@ struct NodeCordonPeriod {
         )
     }
 
+    /// Creates the period from a cordon that a run has recorded.
+    ///
     /// - Parameter seen: the node's cordon state over time, as recorded by `evenkeel watch`. If no run has recorded the
     ///   uncordon, the end of the period is taken from `seen`.
     private init(_ absence: NodeTimeline.OutOfServicePeriod, in run: AnalyzedRun, _ seen: HealthTimeline?) {
@@ -62,8 +66,8 @@ struct NodeCordonPeriod {
         if absence.isOver || interval.end <= end { return }
         knownCordonedUntil = end
         guard let seen else { return }
-        // Search for the uncordon only from this time on. Earlier observations may show the node as it was before the
-        // cordon.
+        // Search the observations for the uncordon only from the time `first` on. Earlier observations may still show
+        // the node as it was before the cordon.
         let first = max(end, interval.start + VoluntaryDisruptions.clockTolerance)
         let steps = seen.steps[max(0, seen.indexOfStep(after: first) - 1)...]
         if let open = steps.first(where: { $0.observed && !$0.isDown }) {

@@ -4,7 +4,8 @@ import ClusterModel
 struct PodOwnerResolver {
     /// The known workloads, keyed by namespace and name. Workloads of different kinds may share a key.
     private var workloads: [String: [WorkloadID]] = [:]
-    /// The workloads whose names are truncated in pod names, keyed by namespace and truncated name.
+    /// The workloads whose names are so long that Kubernetes truncates them in pod names. Keyed by namespace and
+    /// truncated name.
     private var byTruncatedName: [String: [WorkloadID]] = [:]
 
     /// Kubernetes truncates the prefix of a generated pod name to this length, before it adds the random suffix.

@@ -5,12 +5,13 @@ struct ReportColumn<Row> {
     let cell: (Row) -> TextTable.Cell
     /// The column heading on the HTML page, in English.
     let heading: String
-    /// Renders the HTML cell of the row at `path` in the JSON. Nil if the HTML page omits this column.
+    /// Renders this column's HTML cell for one row. `path` is the row's path in the report's JSON data. Nil if the HTML
+    /// page omits this column.
     let markup: ((Row, HTMLPageContext, _ path: String) -> HTMLMarkup)?
 }
 
 extension ReportColumn {
-    /// Creates the first column, which holds the name of the row's subject.
+    /// Creates the first column of a table, which shows the name of each row, such as a workload or node name.
     static func name(_ title: String, _ heading: String, _ name: @escaping (Row) -> String) -> ReportColumn {
         ReportColumn(
             title: .left(title, mayShrink: true),
@@ -35,9 +36,11 @@ extension ReportColumn {
         )
     }
 
+    /// Creates a column that shows a number.
+    ///
     /// - Parameters:
-    ///   - key: the figure's JSON path, relative to its row. Nil if the HTML page omits the column.
-    ///   - isExtra: whether a narrow terminal omits the column.
+    ///   - key: the number's path in the report's JSON, relative to its row. Nil if the HTML page omits the column.
+    ///   - isExtra: whether the column is omitted in a narrow terminal.
     ///   - alarm: the terminal style for values above zero.
     static func figure(
         _ title: String,

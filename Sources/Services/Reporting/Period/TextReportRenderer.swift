@@ -4,9 +4,11 @@ import Rollout
 /// Renders a report for the terminal: a summary, the objectives, the outages with their causes, and the maintenance
 /// work.
 package enum TextReportRenderer {
+    /// Renders the report as text.
+    ///
     /// - Parameters:
     ///   - width: the terminal's width in columns.
-    ///   - height: the terminal's height in rows. Nil for a file, where nothing is cut.
+    ///   - height: the terminal's height in rows. Nil for output to a file, where no rows are omitted.
     ///   - color: false for a file, a pipe or `NO_COLOR`.
     package static func render(_ report: AvailabilityReport, width: Int, height: Int? = nil, color: Bool) -> String {
         let head = TextWrapper.text(summaryLines(report), width: width, color: color)
@@ -179,8 +181,8 @@ package enum TextReportRenderer {
         return table
     }
 
-    /// For a run, lists the phases of each node, unfinished nodes first. For a period, lists how long each node was out
-    /// of service.
+    /// Returns the table of nodes. In a report on one run, the table shows the phases of each node, unfinished nodes
+    /// first. In a report on a period, it shows how long each node was out of service.
     private static func nodes(_ report: AvailabilityReport) -> TextTable {
         guard let run = report.run else {
             let moved = report.nodes.filter { $0.secondsOutOfService > 0 || $0.figures.outages > 0 }
@@ -209,7 +211,8 @@ package enum TextReportRenderer {
         return table
     }
 
-    /// Counts the workloads and nodes that are in no table, because nothing happened to them or there is no data.
+    /// Returns the report's footer. The footer says how many workloads and nodes appear in no table, because nothing
+    /// happened to them or there is no data.
     private static func footer(_ report: AvailabilityReport) -> String {
         let affected = report.workloads.count(where: \.figures.wasAffected)
         let unseen = report.workloadsWithoutData

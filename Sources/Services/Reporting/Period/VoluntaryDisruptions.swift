@@ -17,10 +17,13 @@ package struct VoluntaryDisruptions {
     /// for workload recovery.
     static let recoveryTimeout: Duration = .seconds(900)
 
+    /// Computes the disrupted intervals of each workload from the evictions of the runs.
+    ///
     /// - Parameter workloads: the recorded health of each workload.
     init(_ runs: [AnalyzedRun], _ workloads: [WorkloadID: HealthTimeline]) {
         // Ignore workloads that always had zero desired pods. An example is a Deployment that only provides the
-        // template for an Argo Rollout of the same name. Pod names would otherwise match both workloads.
+        // template for an Argo Rollout of the same name. Pods are matched to workloads by name, so the Rollout's pods
+        // would otherwise match the Deployment too.
         let wanting = workloads.filter { $0.value.steps.contains { $0.wanted > 0 } }
         let owners = PodOwnerResolver(wanting.keys.sorted())
         for move in runs.flatMap({ $0.recordedEvictions + $0.evictionsWithLateResponses }) {
@@ -32,7 +35,8 @@ package struct VoluntaryDisruptions {
         times = times.mapValues(\.union)
     }
 
-    /// Returns the interval in which a run may affect workloads, with a margin for slow probes.
+    /// Returns the interval in which a run may affect workloads. This is the run's own interval, extended by the time
+    /// that workloads may need to recover, and by a margin for slow probes.
     package static func impactInterval(of run: TimeRange) -> TimeRange {
         TimeRange(from: run.start + (.zero - clockTolerance * 2), to: run.end + recoveryTimeout * 2)
     }
@@ -54,8 +58,8 @@ package struct VoluntaryDisruptions {
         let before = seen.maxHealthy(from: start, through: move.at)
         if before == 0 { return nil }
         let limit = move.workedUntil + recoveryTimeout
-        // Search for the drop in healthy pods until the evicted pod is gone. A new pod may be Ready long before the old
-        // pod has ended, so the drop can come late.
+        // Find when the eviction reduced the number of healthy pods. Search up to the time when the evicted pod was
+        // gone. A replacement pod may be Ready long before the old pod has ended, so the number can drop late.
         let loss = seen.loss(of: before, since: start, by: move.at, to: move.goneAt + clockTolerance)
         let end = seen.next(healthy: before, from: loss ?? move.goneAt + clockTolerance) ?? limit
         return TimeRange(from: start, to: min(end, limit))
@@ -102,8 +106,8 @@ extension AnalyzedRun {
             // After a manual drain, the work on the node lasts until the node is uncordoned.
             case .finished where isManualDrain: end = outOfServiceIntervals().last?.end ?? entry.at
             case .halted, .finished, .aborted: (end, returns) = (entry.at, [:])
-            // A new process continues the run here. So the work of the previous process ended at the time of the
-            // previous event.
+            // This event shows that a new process has continued the run. So the work of the previous process ended at
+            // the time of the event before this one.
             case .sessionStarted, .resumed: (end, returns) = (events[max(index - 1, 0)].at, [:])
             default: break
             }
@@ -155,15 +159,16 @@ extension HealthTimeline {
         observedSteps(from: start, through: end).map(\.healthy).max()
     }
 
-    /// Returns when the number of healthy pods fell below `count` because of an eviction. The search starts at the last
-    /// time, up to `eviction`, at which `count` pods were healthy. Nil if the number did not fall.
+    /// Returns when the number of healthy pods fell below `count` because of an eviction. Nil if the number did not
+    /// fall. Ignores an earlier drop, if `count` pods were healthy again by the time `eviction`.
     fileprivate func loss(of count: Int?, since start: Instant, by eviction: Instant, to end: Instant) -> Instant? {
         let seen = observedSteps(from: start, through: end)
         let whole = seen.lastIndex { $0.at <= eviction && $0.hasHealthyPods(count) }
         return seen.dropFirst(whole.map { $0 + 1 } ?? 0).first { !$0.hasHealthyPods(count) }?.at
     }
 
-    /// Returns the first instant from `start` on at which `count` pods, or all desired pods, were healthy.
+    /// Returns the first instant from `start` on at which at least `count` pods were healthy. If `count` is nil or
+    /// above the desired number of pods, the desired number is used.
     fileprivate func next(healthy count: Int?, from start: Instant) -> Instant? {
         if let step = step(at: start), step.hasHealthyPods(count) { return start }
         return steps[indexOfStep(after: start)...].first { $0.hasHealthyPods(count) }?.at
@@ -179,6 +184,7 @@ extension HealthTimeline {
 }
 
 extension HealthTimeline.DataPoint {
-    /// True if `count` pods, or all desired pods, were observed to be healthy.
+    /// True if at least `count` pods were observed to be healthy. If `count` is nil or above the desired number of
+    /// pods, the desired number is used.
     fileprivate func hasHealthyPods(_ count: Int?) -> Bool { observed && healthy >= min(count ?? wanted, wanted) }
 }

@@ -30,8 +30,8 @@ package enum TextWrapper {
         }.joined()
     }
 
-    /// Wraps a comma-separated list of names to at most `maxLines` lines. `more` gives the text for the number of
-    /// omitted names.
+    /// Wraps a comma-separated list of names to at most `maxLines` lines. If names are omitted, `more` makes the
+    /// closing text from their number, such as "and 3 more".
     package static func list(
         _ names: [String],
         width: Int,

@@ -1,6 +1,6 @@
 import Foundation
 
-/// The temporary folder that holds all files of the demo.
+/// The temporary folder that holds all files of Evenkeel's demo.
 package struct DemoFolder: Sendable {
     package let root: String
 
@@ -73,7 +73,7 @@ package struct DemoFolder: Sendable {
         """
     }
 
-    /// Throws unless the report shows that all nodes are back and that no PDB was violated.
+    /// Checks the report of the demo run. Throws if a node is not back in service, or if a PDB was violated.
     package func verifyReport() throws {
         struct ReportExcerpt: Decodable {
             struct Totals: Decodable {

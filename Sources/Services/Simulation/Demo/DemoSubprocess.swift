@@ -27,7 +27,8 @@ package enum DemoSubprocess {
 
     /// Runs a program whose output goes to the terminal.
     ///
-    /// - Parameter folder: the program's temporary folder, which is empty again afterwards.
+    /// - Parameter folder: the folder that the program uses for temporary files. The folder is empty again after the
+    ///   program has ended.
     /// - Returns: true if the program exited with 0.
     package static func runInTerminal(_ program: String, _ arguments: [String], in folder: String) async throws -> Bool
     {

@@ -1,8 +1,8 @@
 import Foundation
 
-/// The IDs of a simulated machine, as Linux has them in `/etc/machine-id` and `/proc/sys/kernel/random/boot_id`.
+/// The IDs of a simulated node, as Linux has them in `/etc/machine-id` and `/proc/sys/kernel/random/boot_id`.
 ///
-/// The IDs are derived from the machine's address. So the fake cluster and the demo's sshd report the same IDs for a
+/// The IDs are derived from the node's IP address. So the fake cluster and the demo's sshd report the same IDs for a
 /// node, although they never communicate.
 package struct FakeMachineIdentity: Hashable, Sendable {
     package let machineID: String
@@ -36,9 +36,9 @@ package struct FakeMachineIdentity: Hashable, Sendable {
         return script
     }
 
-    /// Returns the script that runs the command of each SSH session. All simulated machines share the local file
-    /// system, so they would have the same machine ID and boot ID. The script therefore replaces the paths of these two
-    /// ID files in each command.
+    /// Returns the script that runs the command of each SSH session. All simulated nodes share the local file system,
+    /// so they would read the same machine ID and boot ID. In each command, the script therefore replaces the paths of
+    /// these two ID files with paths of per-node files.
     private static func sessionScript(in folder: String) -> String {
         #"""
         #!/bin/sh

@@ -27,7 +27,7 @@ extension Cluster {
     }
 
     /// The cluster as it will be after all terminating pods have ended. If a terminating pod has no replacement pod
-    /// yet, the pod is kept as Running and Ready, in place of its replacement.
+    /// yet, the old pod stands in for the replacement. It is then kept, and marked as Running and Ready.
     var withoutTerminatingPods: Cluster {
         var staying: [WorkloadID: Int] = [:]
         for pod in pods where !pod.terminating && !pod.isFinished {

@@ -2,10 +2,10 @@ import Planning
 
 /// The first waves of a plan that fit in a maintenance window. Used if the window is too short for the whole plan.
 package struct WavesWithinWindow: Sendable, Hashable, Encodable {
-    /// The number of the last included wave.
+    /// The number of the last wave that still fits in the maintenance window.
     package var wave: Int
     package var nodes: Int
-    /// The fraction of simulated runs in which the included waves finish within the maintenance window.
+    /// The fraction of simulated runs in which the waves up to `wave` finish within the maintenance window.
     package var finishRate: Double
 
     private enum CodingKeys: String, CodingKey {

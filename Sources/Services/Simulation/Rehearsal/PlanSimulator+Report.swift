@@ -4,6 +4,8 @@ package import Planning
 import Support
 
 extension PlanSimulator {
+    /// Checks that the plan was made for this cluster.
+    ///
     /// - Throws: `UserError` if the plan was made for another cluster. A real run refuses such a plan too.
     package static func check(_ plan: Plan, on cluster: Cluster) throws {
         let missing = plan.nodes.filter { cluster.node($0) == nil }

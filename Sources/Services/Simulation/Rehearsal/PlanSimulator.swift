@@ -16,8 +16,11 @@ package struct PlanSimulator: Sendable {
     private let proofs: WaveValidationCache
     package let progress: SimulationProgress
 
+    /// Prepares the simulation of a plan on a cluster.
+    ///
     /// - Parameters:
-    ///   - drainAhead: how many more nodes may be drained while others are in maintenance. Nil for none.
+    ///   - drainAhead: how many additional nodes may be drained in advance, while other nodes are in maintenance. Nil
+    ///     for none.
     ///   - opinion: wraps or replaces the validator that checks each wave against the cluster before the wave starts.
     ///     By default, the validator of a real run is used.
     package init(
@@ -31,8 +34,8 @@ package struct PlanSimulator: Sendable {
         judgedBy opinion: @escaping WaveValidationCache.ValidatorDecorator = { $0 }
     ) {
         let plan = plan.withExtendedWaivers
-        // Simulate the cluster as the plan expects it: a replacement node gets the old node's labels and taints before
-        // the first pod is evicted.
+        // Simulate the cluster as the plan expects it. If the plan replaces nodes, each new node gets the labels and
+        // taints of its old node before the first eviction.
         let cluster = plan.request.expectedCluster(from: cluster)
         (self.plan, self.cluster, self.conditions, self.seed) = (plan, cluster, conditions, seed)
         (self.pace, self.drainAhead, self.progress) = (pace, drainAhead, progress)
@@ -91,8 +94,8 @@ package struct NodeFailureAnalysis: Sendable {
     /// outage.
     package struct WorkloadOutage: Hashable, Sendable, Encodable {
         package var workload: String
-        /// The node that failed in the simulation. `after` is the last node that the run had cordoned before the
-        /// failure.
+        /// The node that failed in the simulation. The next property, `after`, is the last node that the run had
+        /// cordoned before the failure.
         package var node: String
         package var after: String
         package var seconds: Double
@@ -110,8 +113,9 @@ package struct NodeFailureAnalysis: Sendable {
 }
 
 extension PlanSimulator {
-    /// Simulates runs in which exactly one node fails, just after the run has cordoned a node. Tries every combination
-    /// of failing node and cordon. If there are more than `maxCases` combinations, simulates an evenly spaced sample.
+    /// Simulates runs in which exactly one node fails. The failure happens just after one of the run's cordons. Tries
+    /// each node as the failing node, at each of the cordons. If there are more than `maxCases` combinations, simulates
+    /// an evenly spaced sample.
     package func simulateNodeFailures(maxCases: Int) async -> NodeFailureAnalysis {
         let faultless = SimulationScenario(
             input,
@@ -178,7 +182,8 @@ package struct SimulatedPlanImprovement: Sendable {
 }
 
 extension PlanSimulator {
-    /// Simulates two alternatives: one more node in the cluster, and one more node out of service at a time.
+    /// Simulates two changes that may improve the plan. The first adds a node to the cluster. The second allows one
+    /// more node to be out of service at the same time.
     package func simulateAlternatives(runs count: Int) async -> [SimulatedPlanImprovement] {
         progress.begin("trying what would help", of: 2 * count)
         var remedies: [SimulatedPlanImprovement] = []

@@ -4,7 +4,7 @@ import ClusterModel
 /// scheduling need not scan the whole cluster.
 struct RelatedPodIndex: Sendable {
     enum RelatedPod: Sendable {
-        /// An evictable pod, by its index.
+        /// A pod that a drain evicts, identified by its index in the simulation's list of such pods.
         case moving(Int)
         case staying(Pod, node: Int)
     }
@@ -14,7 +14,7 @@ struct RelatedPodIndex: Sendable {
     /// For each group of equivalent pods: the indices of the related groups. Two groups are related if one has an
     /// inter-pod rule, such as anti-affinity, that selects the other.
     private var related: [Set<Int>] = []
-    /// The group of each evictable pod. Indexed by pod.
+    /// For each evictable pod: the index of its group of equivalent pods in `rows`.
     private var rowOfPod: [Int] = []
     private var lastNumber: Int32?
 

@@ -11,7 +11,7 @@ extension SimulatedCluster {
         return .cordoned
     }
 
-    /// Uncordons a node, unless the cordon was not set by `owner`.
+    /// Uncordons a node, but only if `owner` has set the cordon.
     package mutating func uncordon(node name: String, owner: String) -> UncordonOutcome {
         guard let node = input.node(name) else { return .nothingToDo }
         if nodes.isCordoned[node], nodes.owners[node] != owner {

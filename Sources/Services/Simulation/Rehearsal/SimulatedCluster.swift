@@ -20,7 +20,7 @@ package struct SimulatedCluster: Sendable {
     /// The state of each PDB, in the same order as in `input`.
     private var budgets: [SimulatedDisruptionBudget]
     private var missing: Set<Int> = []
-    /// The pods that keep running until their replacement is Ready on another node.
+    /// The indices of the pods that keep running until their replacement pod is Ready on another node.
     private var replacing: Set<Int> = []
     private var pending: Set<Int> = []
     private var ended: Set<Int> = []
@@ -32,7 +32,7 @@ package struct SimulatedCluster: Sendable {
     /// The times at which nodes returned to service, in order.
     package private(set) var returns: [Instant] = []
 
-    /// The number of seconds before a replacement pod without a node is tried again.
+    /// If a replacement pod fits on no node, scheduling is tried again after this many seconds.
     private static let schedulingRetrySeconds = 10.0
 
     package init(_ input: SimulationInput, _ times: SimulationScenario) {
@@ -82,8 +82,10 @@ package struct SimulatedCluster: Sendable {
 
     // MARK: Pods that leave
 
+    /// Evicts a pod.
+    ///
     /// - Parameter isForced: true if the pod is deleted regardless of its PDB.
-    /// - Returns: false if the pod's PDB allows no disruption.
+    /// - Returns: false if the eviction is refused, because the pod's PDB allows no disruption.
     package mutating func evict(_ pod: Int, isForced: Bool = false) -> Bool {
         if currentPods[pod].terminating || replacing.contains(pod) { return true }
         if !isForced {
@@ -120,14 +122,14 @@ package struct SimulatedCluster: Sendable {
         moveCounts[pod] += 1
     }
 
-    /// Marks the pod as not ready, because its machine has failed.
+    /// Marks the pod as not ready, because its node has failed.
     mutating func fail(_ pod: Int) {
         markUnavailable(pod)
         currentPods[pod].ready = false
         changes.append(.pod(currentPods[pod]))
     }
 
-    /// Removes a pod whose machine has failed permanently. A pod that is already terminating ends by itself.
+    /// Removes a pod whose node has failed permanently. A pod that is already terminating ends by itself.
     mutating func removeFromDeadNode(_ pod: Int) {
         if currentPods[pod].terminating || replacing.contains(pod) { return }
         markLeaving(pod)
@@ -135,8 +137,8 @@ package struct SimulatedCluster: Sendable {
         remove(pod)
     }
 
-    /// Removes a pod that is due to end. Exception: some pods may end only after their replacement has started. If that
-    /// replacement fits on no node, the pod keeps running, and is tried again later.
+    /// Removes a pod whose termination time has come. Exception: some pods must keep running until their replacement
+    /// pod has started. If the replacement fits on no node, the old pod stays, and the removal is tried again later.
     mutating func end(_ pod: Int) {
         if replacing.contains(pod), !isDead(placement.nodeOfPod[pod]), bestNode(for: pod) == nil {
             schedule(.gone(pod: pod), after: Self.schedulingRetrySeconds)
@@ -149,7 +151,7 @@ package struct SimulatedCluster: Sendable {
         releaseCapacity(pod)
         changes.append(.podGone(currentPods[pod].id, uid: currentPods[pod].uid))
         podNumbers[currentPods[pod].uid] = nil
-        // No controller recreates a bare pod.
+        // A pod without a controller is not recreated.
         if input.pods[pod].owner == nil {
             ended.insert(pod)
             return

@@ -4,16 +4,16 @@ import ClusterModel
 struct SimulatedDisruptionBudget: Sendable {
     /// The number of pods that the PDB selects.
     let pods: Int
-    /// True if a Kubernetes operator manages the PDB, and allows evicting all of the PDB's pods from one node at a
-    /// time.
+    /// True if a Kubernetes operator manages the PDB node by node. All of the PDB's pods on one node may then be
+    /// evicted together, but only on one node at a time.
     let isNodewise: Bool
     /// True if a Kubernetes operator manages the PDB, and migrates a pod's work to another node before the pod ends.
     let startsFirst: Bool
     private var budget: DisruptionBudget
     private var maxUnavailable: Int
     private var unavailable = 0
-    /// The node whose pods are currently unavailable, and how many of the PDB's pods that node had. Used only if
-    /// `isNodewise` is true.
+    /// The node whose pods are currently unavailable, and how many of the PDB's pods that node had. Used only for a PDB
+    /// that allows evictions on one node at a time (`isNodewise`).
     private var drainingNode: (node: Int, pods: Int)?
 
     init(_ budget: DisruptionBudget, pods: Int) {
@@ -25,8 +25,8 @@ struct SimulatedDisruptionBudget: Sendable {
         (self.budget, self.pods, maxUnavailable) = (budget, pods, allowed)
     }
 
-    /// The maximum number of the PDB's pods that may be unavailable at once. If the PDB is applied node by node
-    /// (`isNodewise`), this is the number of all its pods.
+    /// The maximum number of the PDB's pods that may be unavailable at once. A PDB with `isNodewise` limits the nodes,
+    /// not the pods, so the value is then the number of all its pods.
     var effectiveMaxUnavailable: Int { isNodewise ? pods : max(0, maxUnavailable) }
 
     func allowsEviction(from node: Int) -> Bool {
@@ -46,14 +46,14 @@ struct SimulatedDisruptionBudget: Sendable {
         if unavailable == 0 { drainingNode = nil }
     }
 
-    /// Changes the PDB's rule.
+    /// Changes the PDB's `minAvailable` or `maxUnavailable`.
     mutating func changeRule(to rule: DisruptionBudget.Rule) {
         budget.rule = rule
         maxUnavailable = pods - rule.desiredHealthy(of: pods)
     }
 
-    /// The PDB with its status, as the API would show it. If the PDB is applied node by node (`isNodewise`), it allows
-    /// evicting all its pods from the node that is being drained.
+    /// The PDB with its status, as the API would show it. Some PDBs allow evictions on one node at a time
+    /// (`isNodewise`). The status of such a PDB allows evicting all its pods from the node that is being drained.
     var apiObject: DisruptionBudget {
         var shown = budget
         if let drainingNode { shown.rule = .maxUnavailable(.count(drainingNode.pods)) }

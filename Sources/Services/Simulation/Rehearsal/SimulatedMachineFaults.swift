@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// The machine failures of a simulated cluster.
+/// The node failures of a simulated cluster.
 struct SimulatedMachineFaults: Sendable {
     /// For each node whose machine is down: the time at which the cluster removes its pods.
     fileprivate(set) var dead: [Int: Instant] = [:]
@@ -35,7 +35,7 @@ extension SimulatedCluster {
         changes.append(.nodeGone(input.cluster.nodes[node].name))
     }
 
-    /// Takes the machine down, for a failure or a reboot.
+    /// Simulates that the node's machine goes down, because of a failure or a reboot.
     package mutating func takeMachineDown(_ node: Int) {
         placement.isSchedulable[node] = false
         let due = moment(after: SimulatedMachineFaults.tolerationSeconds)
@@ -46,7 +46,7 @@ extension SimulatedCluster {
         clock.schedule(.abandoned(node: node), at: due)
     }
 
-    /// Brings the machine back, together with the pods that it still has.
+    /// Simulates that the node's machine is up again. The pods that are still on the node come back with it.
     package mutating func bringMachineUp(_ node: Int) {
         guard isDead(node), !isDeleted(node) else { return }
         faults.dead[node] = nil
@@ -57,7 +57,7 @@ extension SimulatedCluster {
         schedulePendingPods()
     }
 
-    /// Removes the pods of a dead machine, after their toleration has expired.
+    /// Removes the pods of a failed node, after their `tolerationSeconds` for an unreachable node have passed.
     mutating func abandon(_ node: Int) {
         for pod in placement.podsOnNode[node].sorted() { removeFromDeadNode(pod) }
     }

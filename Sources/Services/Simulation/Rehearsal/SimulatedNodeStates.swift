@@ -3,8 +3,7 @@ import ClusterModel
 /// The cordon state and version of each node in a simulated cluster.
 struct SimulatedNodeStates: Sendable {
     fileprivate(set) var isCordoned: [Bool]
-    /// By node index: the owner that was recorded with the node's cordon, such as a run. Has no entry if the owner is
-    /// unknown.
+    /// By node index: who has cordoned the node, for example a run. A node has no entry if that is unknown.
     fileprivate(set) var owners: [Int: String] = [:]
     fileprivate var versions: [Int: Version] = [:]
 
@@ -14,7 +13,8 @@ struct SimulatedNodeStates: Sendable {
 extension SimulatedCluster {
     /// Cordons the node.
     ///
-    /// - Parameter owner: the run that sets the cordon. Nil if no owner is recorded, as with `kubectl cordon`.
+    /// - Parameter owner: the run that sets the cordon. Nil for a cordon that does not record who set it, as with
+    ///   `kubectl cordon`.
     package mutating func cordon(_ node: Int, owner: String?) {
         nodes.isCordoned[node] = true
         placement.isSchedulable[node] = false

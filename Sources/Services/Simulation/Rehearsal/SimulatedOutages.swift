@@ -43,14 +43,14 @@ extension SimulatedCluster {
     /// All outages by workload. Unfinished outages last until now.
     var allOutages: [Int: [ClosedRange<Instant>]] { downtime.all(until: now) }
 
-    /// Called when the node's machine goes down. Begins an outage for each workload whose only pod cannot leave this
-    /// node.
+    /// Called when the node's machine goes down. Begins an outage for each single-pod workload whose pod cannot move
+    /// away from this node.
     mutating func beginNodeBoundOutages(_ node: Int) {
         for workload in input.nodeBoundWorkloads[node] ?? [] { downtime.begin(workload, at: now) }
     }
 
-    /// Called when the node's machine is up again. Ends the outage of each workload whose only pod cannot leave this
-    /// node.
+    /// Called when the node's machine is up again. Ends the outage of each single-pod workload whose pod cannot move
+    /// away from this node.
     mutating func endNodeBoundOutages(_ node: Int) {
         for workload in input.nodeBoundWorkloads[node] ?? [] { downtime.end(workload, at: now) }
     }

@@ -13,11 +13,12 @@ struct SimulatedPodPlacement: Sendable {
     var isSchedulable: [Bool]
     /// The free capacity of each node. Indexed by node.
     fileprivate var free: [[Double]]
-    /// The scheduler's base score of each node. The score is the node's free capacity in points. It is lowered if the
-    /// node has Evenkeel's `PreferNoSchedule` taint.
+    /// The part of each node's scheduling score that is the same for all pods. An empty node has 100 points, and the
+    /// requests of its pods reduce the points. Evenkeel's `PreferNoSchedule` taint lowers the score too.
     fileprivate var baseScore: [Double]
     fileprivate var steeredNodes: Set<Int> = []
-    /// The number of pods that have not been evicted, by workload and node. `inZone` counts them by workload and zone.
+    /// The number of each workload's pods on each node, without evicted pods. Indexed by workload, then by node. The
+    /// property `inZone` has the same numbers per zone.
     fileprivate var count: [[Int]]
     fileprivate var inZone: [[Int]]
 
@@ -61,7 +62,7 @@ extension SimulatedCluster {
         placement.baseScore[node] -= points(of: pod, on: node)
     }
 
-    /// Records that the pod was evicted. The pod keeps its capacity until it is gone.
+    /// Records that the pod was evicted. The pod's resource requests stay reserved on its node until the pod is gone.
     mutating func markLeaving(_ pod: Int) {
         let (workload, node) = (input.workload[pod], placement.nodeOfPod[pod])
         placement.isBound[pod] = false
@@ -101,7 +102,8 @@ extension SimulatedCluster {
         return fitting.map { (score($0), $0) }.max { $0.0 < $1.0 }?.1
     }
 
-    /// Returns the pod's inter-pod rules. Nil if no rule relates it to other pods.
+    /// Returns the scheduler filters for the pod's inter-pod rules, such as anti-affinity. Nil if no such rule relates
+    /// the pod to other pods.
     private func neighbourRules(of pod: Int) -> InterPodFilters? {
         guard input.neighbours.hasAny(pod) || input.pods[pod].hasInterPodRules else { return nil }
         let all = input.cluster.nodes
@@ -127,6 +129,7 @@ extension SimulatedCluster {
         return 50 * (requests[0] / max(capacity[0], 1e-9) + requests[1] / max(capacity[1], 1e-9))
     }
 
-    /// Returns the weight of a topology with this many domains, as the `PodTopologySpread` plugin computes it.
+    /// Returns the scoring weight of a topology key that has this many domains (such as zones). The formula is that of
+    /// the kube-scheduler's `PodTopologySpread` plugin.
     private static func topologyWeight(_ domains: Int) -> Double { log(Double(domains + 2)) }
 }

@@ -55,11 +55,13 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
     /// Simulates one whole run.
     ///
     /// - Parameters:
-    ///   - drainAhead: how many more nodes may be drained while others are in maintenance. Nil for none.
+    ///   - drainAhead: how many additional nodes may be drained in advance, while other nodes are in maintenance. Nil
+    ///     for none.
     ///   - expected: the durations that the run expects for its nodes.
     ///   - lastWave: the wave after which the run ends. Nil for the whole plan.
-    ///   - proofs: the cached validation results from other simulated runs of the same plan and cluster.
-    /// - Returns: the cluster afterwards, how the run ended (nil if it never would), and its journal.
+    ///   - proofs: the cached results of wave validations, from other simulated runs of the same plan and cluster.
+    /// - Returns: the cluster after the run, how the run ended, and the run's journal. The end is nil if the run would
+    ///   wait forever.
     package static func simulate(
         _ plan: Plan,
         pace: NextWaveStartPolicy,

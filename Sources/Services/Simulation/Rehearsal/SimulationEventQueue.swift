@@ -26,11 +26,11 @@ extension SimulatedCluster {
     package enum Event: Sendable {
         case gone(pod: Int)
         case ready(pod: Int, visit: Int)
-        /// A machine fails, and does not come back by itself.
+        /// The machine of a node fails, and does not come back by itself.
         case machineFails(node: Int)
         /// A node is deleted, together with its machine.
         case deleted(node: Int)
-        /// The cluster gives up waiting for a failed machine, and removes its pods.
+        /// The cluster stops waiting for a failed node, and removes the node's pods.
         case abandoned(node: Int)
         /// Only used when another tool is simulated for comparison with Evenkeel: that tool has finished the
         /// maintenance of a node.
@@ -41,7 +41,7 @@ extension SimulatedCluster {
 
     package static let start = Instant(milliseconds: 1_800_000_000_000)
 
-    /// - Parameter seconds: the time since the start of the simulation.
+    /// Converts seconds since the start of the simulation to an instant of virtual time.
     static func instant(_ seconds: Double) -> Instant { start + .milliseconds(Int64(seconds * 1000)) }
 
     package var now: Instant { clock.now }

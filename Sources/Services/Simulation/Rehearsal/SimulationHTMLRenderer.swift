@@ -13,7 +13,9 @@ package struct SimulationHTMLRenderer {
 
     private var report: SimulationReport { textReport.report }
 
-    /// - Parameter textReport: the text renderer of the same results.
+    /// Prepares the HTML page for the results of the simulated runs.
+    ///
+    /// - Parameter textReport: the renderer that prints the same results as text.
     package init(
         _ textReport: SimulationTextRenderer,
         _ runs: [SimulatedRun],

@@ -20,7 +20,7 @@ package struct SimulationInput: Sendable {
     private(set) var budget: [Int?] = []
     /// The PDBs, in the same order as in `cluster`.
     private(set) var budgets: [SimulatedDisruptionBudget] = []
-    /// The index in `masks` of each pod's node constraints. Indexed by pod.
+    /// For each pod: the index of the entry in `masks` that says on which nodes the pod may run.
     private(set) var rules: [Int] = []
     /// For each distinct set of node constraints, such as a node selector and tolerations: whether each node satisfies
     /// the set. Capacity and other pods are ignored.
@@ -30,8 +30,8 @@ package struct SimulationInput: Sendable {
     package private(set) var replicas: [Int] = []
     /// The `NAMESPACE/NAME` of each workload. Indexed by workload.
     package private(set) var names: [String] = []
-    /// For each node: the workloads that have only one pod, which cannot leave this node. Such a workload is down
-    /// whenever the node's machine is down.
+    /// For each node: the single-pod workloads whose pod cannot move away from this node. Such a workload is down
+    /// whenever the node is down.
     private(set) var nodeBoundWorkloads: [Int: [Int]] = [:]
 
     private let restartingMachines: Set<PodID>

@@ -17,7 +17,7 @@ package struct SimulationParameters: Sendable {
 package struct FaultRates: Hashable, Sendable, Codable {
     /// The probability that the maintenance of a node takes half an hour longer, for example for a disk check.
     package var slowNode = 0.015
-    /// The probability that a step fails on a node.
+    /// The probability that a playbook step fails on a node.
     package var failingStep = 0.003
     /// The probability that a node does not come back from its reboot.
     package var lostNode = 0.001
@@ -55,7 +55,8 @@ package enum SimulatedFault: String, CaseIterable, Sendable {
     case deletedNode = "deleted-node"
     case deadNode = "dead-node"
 
-    /// The word for what the rate of this fault is a percentage of, such as "nodes" or "runs".
+    /// The unit of this fault's rate, such as "nodes" or "runs". For example, a rate of 1 with the unit "nodes" means 1
+    /// % of the nodes.
     package var rateUnit: String {
         switch self {
         case .slowNode, .failingStep, .lostNode: "nodes"
@@ -117,8 +118,8 @@ extension FaultRates {
     }
 }
 
-/// Random numbers that depend only on the seed and on what they are drawn for, not on earlier draws. So when different
-/// plans are simulated, the same random events happen in each.
+/// A source of random numbers in which each number depends only on the seed and a key, such as "maintenance time of
+/// node 3". Earlier draws have no effect. So when different plans are simulated, the same random events happen in each.
 struct KeyedRandomGenerator {
     let seed: UInt64
 
@@ -144,8 +145,8 @@ struct KeyedRandomGenerator {
         return value ^ (value >> 33)
     }
 
-    /// Returns a log-normal duration whose 10th and 90th percentiles are the bounds of `range`. A few values lie far
-    /// above it.
+    /// Returns a random duration in seconds from a log-normal distribution. The bounds of `range` are its 10th and 90th
+    /// percentiles, so a few values lie far above the range.
     func seconds(_ range: TimeEstimate, _ subject: RandomPurpose, _ thing: Int, _ time: Int = 0) -> Double {
         let (low, high) = (max(range.low, 0.5), max(range.high, 0.6))
         let bell =

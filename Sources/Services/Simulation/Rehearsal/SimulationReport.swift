@@ -38,10 +38,11 @@ package struct SimulationReport: Sendable, Encodable {
     package var nodes: Int
     /// The length of the maintenance window in seconds. Nil if a run has no time limit.
     package var window: Double?
-    /// The fraction of simulated runs that finish all nodes. If there is a maintenance window, the runs must finish
-    /// within it.
+    /// The fraction of simulated runs that finish all nodes. If there is a maintenance window, only runs that finish
+    /// within the window count.
     package var fits: Double
-    /// The median duration of the finished runs, in seconds. `p90` is the 90th percentile.
+    /// The median duration of the simulated runs that finished, in seconds. The next property, `p90`, is the 90th
+    /// percentile.
     package var median: Double?
     package var p90: Double?
     /// The fraction of simulated runs that stop and wait for the user. `reason` is the most common reason.
@@ -77,6 +78,8 @@ package struct SimulationReport: Sendable, Encodable {
         }
     }
 
+    /// Computes the statistics of the simulated runs.
+    ///
     /// - Parameter window: the length of the maintenance window in seconds. Nil for no time limit.
     package init(
         _ simulator: PlanSimulator,
@@ -104,8 +107,9 @@ package struct SimulationReport: Sendable, Encodable {
         workloads = Self.workloads(runs)
         (self.fittingPrefix, self.badUpdate) = (fittingPrefix, badUpdate)
         self.nodeFailures = nodeFailures.map(NodeFailureSummary.init)
-        // Suggest a change only if it beats the current plan. A change may be simulated with fewer runs than the plan.
-        // So compare it twice: with all runs of the plan, and with only the runs that have the same numbers.
+        // Suggest a change only if its results are better than those of the current plan. A change may be simulated
+        // with fewer runs, for example only with runs 1 to 50. So it must be better in two comparisons: with all runs
+        // of the current plan, and with its runs 1 to 50.
         let present = [runs, Array(runs.prefix(remedies.first?.runs.count ?? 0))].map {
             SuggestedChange("", $0, window)
         }

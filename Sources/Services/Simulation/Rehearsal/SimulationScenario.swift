@@ -3,15 +3,16 @@
 package struct SimulationScenario: Sendable {
     /// A failure during a node's maintenance.
     package enum MaintenanceFailure: String, Sendable {
-        /// A step fails.
+        /// A playbook step fails.
         case stepFails
-        /// The machine does not come back.
+        /// The node does not come back after its reboot.
         case neverReturns = "staysAway"
     }
 
     /// The duration of the playbook. Indexed by node.
     package var maintenance: [Double]
-    /// How long the playbook took in an imagined earlier run on the same cluster. Indexed by node.
+    /// How long the playbook took in an earlier run on the same cluster. The simulation makes this earlier run up.
+    /// Indexed by node.
     package var previousMaintenance: [Double]
     /// The time from an eviction until the pod is gone. Indexed by pod, then by the number of its earlier evictions.
     package var grace: [[Double]]
@@ -22,7 +23,7 @@ package struct SimulationScenario: Sendable {
     /// The node indices in random order.
     package var shuffled: [Int]
     package var maintenanceFailures: [Int: MaintenanceFailure] = [:]
-    /// The time at which a machine fails by itself, by node.
+    /// The time at which a node fails unexpectedly, by node index.
     package var machineFailures: [Int: Double] = [:]
     /// The time at which a node is deleted from the cluster, by node.
     package var deletions: [Int: Double] = [:]
@@ -33,13 +34,13 @@ package struct SimulationScenario: Sendable {
     /// True if the update is bad, so that no node is Ready after its maintenance.
     package var isUpdateBad = false
 
-    /// For each pod, this many evictions get their own random termination and start times. Further evictions of the pod
-    /// reuse the last of these times.
+    /// The number of random termination and start times that are drawn for each pod, one for each eviction. If a pod is
+    /// evicted more often, the last of these times is reused.
     package static let samplesPerPod = 8
     package static let tieBreakerRows = 61
 
-    /// The times of events are rounded to a multiple of this many seconds. More events then happen together, so the run
-    /// computes its next actions less often. Nil keeps exact times.
+    /// The times of simulated events are rounded to a multiple of this many seconds. More events then happen at the
+    /// same time, so the run computes its next actions less often and the simulation is faster. Nil keeps exact times.
     package var timeResolution: Double?
 
     package init(

@@ -15,9 +15,11 @@ package struct SimulationTextRenderer {
 
     private static let maxWorkloads = 12
 
+    /// Creates the renderer for a simulation report.
+    ///
     /// - Parameters:
     ///   - plan: the path of the plan file, quoted for a shell.
-    ///   - command: the command that repeats this simulation, without `--show-run`.
+    ///   - command: the command line that repeats this simulation, without `--show-run`.
     package init(
         _ report: SimulationReport,
         plan: String,

@@ -68,11 +68,11 @@ package final class VirtualTimeExecutor: TaskExecutor, WallClock {
         }
     }
 
-    /// Runs `body` to its end. Returns nil if it never would end.
+    /// Runs `body` to its end in virtual time. Returns nil if `body` would wait forever.
     ///
     /// - Parameters:
     ///   - end: the time at which `body` is cancelled.
-    ///   - pass: called with each new time, before any task wakes.
+    ///   - pass: called whenever the virtual time advances, before any task wakes.
     ///   - stop: called before `body` is cancelled.
     package func run<Value: Sendable>(
         _ body: @escaping @Sendable () async throws -> Value,

@@ -15,8 +15,8 @@ package final class WaveValidationCache: Sendable {
 
     private let verdicts = Mutex<[Key: WaveValidationResult]>([:])
     private let earlyStarts = Mutex<[Key: [EarlyStart]]>([:])
-    /// True if validation results depend on the current time. Waivers (findings that the user has accepted) and hold
-    /// annotations (`evenkeel.io/hold`) can expire.
+    /// True if validation results depend on the current time. That is the case with waivers (findings that the user has
+    /// accepted) or hold annotations (`evenkeel.io/hold`), because they can expire.
     private let dependsOnTime: Bool
     private let decorator: ValidatorDecorator
 

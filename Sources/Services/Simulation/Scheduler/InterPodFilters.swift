@@ -3,7 +3,7 @@ package import ClusterModel
 /// The kube-scheduler filters that depend on other pods, for one pod at one moment: `NodePorts`, `InterPodAffinity` and
 /// `PodTopologySpread` (`pkg/scheduler/framework/plugins`).
 ///
-/// Evenkeel's two cluster simulators use these filters and `PodNodeRequirements`. The planner has its own
+/// Evenkeel's two cluster simulators use these filters and `SchedulingRequirements`. The planner has its own
 /// implementation, so that the simulators are an independent test of its plans.
 package struct InterPodFilters {
     /// A pod that has a node and has not finished.
@@ -27,9 +27,11 @@ package struct InterPodFilters {
     /// For each spread constraint: the domains in which one more pod would exceed `maxSkew`.
     private var spreadViolatingDomains: [(topologyKey: String, domains: Set<String>)] = []
 
+    /// Prepares the filters for one pod from the pods that are already scheduled.
+    ///
     /// - Parameters:
-    ///   - neighbours: All other scheduled pods. It is enough to pass the pods that have a rule about this pod, or that
-    ///     this pod has a rule about (`Pod.hasRule(about:namespaces:)`).
+    ///   - neighbours: All other scheduled pods. It is enough to pass the pods that an inter-pod rule, such as
+    ///     anti-affinity, connects with this pod in either direction (`Pod.hasRule(about:namespaces:)`).
     ///   - nodes: All nodes, including cordoned ones.
     ///   - namespaces: The labels of each namespace, by name.
     package init(

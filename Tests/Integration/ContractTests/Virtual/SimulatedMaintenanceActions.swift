@@ -7,7 +7,7 @@ import Simulation
 import Support
 import Synchronization
 
-/// Connects one service process to the simulated environment. Behaves like `SubprocessMaintenanceActions`.
+/// Connects one service process to the simulated environment. Behaves like `MaintenanceCommandRunner`.
 final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock {
     private let world: MaintenanceSimulation
     private let number: Int

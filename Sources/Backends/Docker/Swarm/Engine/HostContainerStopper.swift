@@ -2,12 +2,12 @@ import BackendAPI
 import Foundation
 import HTTP
 
-/// Access to the Docker engine of each host, for operations that a manager cannot do.
+/// Stops containers directly through the Docker engine of their host. A Swarm manager cannot do this for other hosts.
 protocol HostContainerStopper: Sendable {
     /// Stops a container with its service's stop settings, and returns when it has exited.
     ///
     /// - Parameter address: the host's address in the swarm.
-    /// - Throws: `ControlError`.
+    /// - Throws: `ClusterAPIError`.
     func stop(_ container: String, on host: String, address: String?) async throws
 }
 

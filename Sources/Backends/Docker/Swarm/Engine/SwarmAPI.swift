@@ -3,8 +3,10 @@ import HTTP
 
 /// The API of a swarm, served by any of its managers.
 protocol SwarmAPI: Sendable {
+    /// Sends a request to a manager of the swarm, and returns the response.
+    ///
     /// - Parameter timeout: how long to retry while no manager answers.
-    /// - Throws: `ControlError`, with the error of each manager.
+    /// - Throws: `ClusterAPIError`, with the error of each manager.
     func response(
         to method: HTTPRequest.Method,
         _ path: String,

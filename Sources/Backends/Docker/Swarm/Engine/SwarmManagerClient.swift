@@ -17,17 +17,19 @@ actor SwarmManagerClient: SwarmAPI {
     /// The index of the manager that answered last.
     private var currentIndex = 0
 
-    /// - Parameter onFailover: called with the reason when a manager is abandoned for another one.
+    /// Creates a client that reaches the Swarm managers over these routes.
+    ///
+    /// - Parameter onFailover: called with the reason when the client switches from one manager to another.
     init(_ routes: [any DockerConnectionRoute], time: any WallClock, onFailover: @escaping @Sendable (String) -> Void) {
         self.routes = routes
         self.time = time
         self.onFailover = onFailover
     }
 
-    /// Sends the request to each manager in turn, until one can serve it. A manager that is locked or has no leader is
-    /// skipped.
+    /// Sends the request to each manager in turn, until one can serve it. A manager is skipped if it waits for its
+    /// unlock key (autolock), or if it has no leader.
     ///
-    /// - Throws: `ControlError`, with the error of each manager.
+    /// - Throws: `ClusterAPIError`, with the error of each manager.
     func response(
         to method: HTTPRequest.Method,
         _ path: String,
@@ -79,7 +81,8 @@ actor SwarmManagerClient: SwarmAPI {
         }
     }
 
-    /// Opens only one connection to each manager, even for concurrent requests.
+    /// Returns the client for the manager at this index. Opens only one connection to each manager, even for concurrent
+    /// requests.
     private func client(_ index: Int) async throws -> DockerClient {
         if let opening = clients[index] { return try await opening.value }
         let route = routes[index]

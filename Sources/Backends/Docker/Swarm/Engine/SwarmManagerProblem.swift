@@ -1,6 +1,6 @@
 extension DockerResponse {
-    /// The problem of the responding manager, if this error is caused by the manager and not by the request. Nil if
-    /// every manager would respond in the same way.
+    /// The problem of the Swarm manager that sent this error response, such as having no leader. Nil if the request
+    /// itself caused the error, so that every manager would respond in the same way.
     ///
     /// The HTTP status codes do not tell these problems apart, so the message text is matched (Docker 20.10 to 29).
     var managerProblem: SwarmManagerProblem? {

@@ -7,6 +7,8 @@ struct SwarmHealthChecks {
     private let state: SwarmState
     private let placement: SwarmPlacementRules
 
+    /// Runs the health checks on the state of a swarm.
+    ///
     /// - Parameters:
     ///   - nodes: the hosts, from the swarm's snapshot.
     ///   - isRunActive: true if a run holds the cluster lock now. The temporary changes that a run makes to hosts and
@@ -127,7 +129,8 @@ struct SwarmHealthChecks {
         let running = tasks.count { $0.state == .running }
         if running >= replicas { return }
         let errorText = tasks.first { !$0.errorMessage.isEmpty }.map { ": \($0.errorMessage)" } ?? ""
-        // A missing task is not replaced if the service's restart policy has reached its limit, or allows no restart.
+        // True if tasks are missing, and Swarm is not expected to replace them. That is the case if the service's
+        // restart policy limits the number of restarts, or allows none.
         let isGivenUp = tasks.count < replicas && !service.replacesStopped
         add(
             "missing-tasks",

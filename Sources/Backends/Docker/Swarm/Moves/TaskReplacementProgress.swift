@@ -7,6 +7,8 @@ struct TaskReplacementProgress {
     private let oldTasks: [SwarmTask]
     private let newTasks: [SwarmTask]
 
+    /// Finds a service's tasks on `host`, and the new tasks that replace them on other hosts.
+    ///
     /// - Parameter tasks: the tasks of one service.
     init(_ tasks: [SwarmTask], from host: String) {
         let present = tasks.filter { $0.isLive && !$0.isStopping && $0.slot > 0 }
@@ -18,17 +20,19 @@ struct TaskReplacementProgress {
     /// True if a new task exists but is not yet running and healthy.
     var isPending: Bool { newTasks.contains { $0.state < .running } }
 
-    /// True if a new task is starting, so that a service update could stop the old task. A failed new task that waits
-    /// for a retry is no such risk: in an update, Swarm keeps the running task instead.
+    /// True if a replacement task is still starting. Updating the service now is unsafe, because Swarm could stop the
+    /// old task that serves traffic. A replacement that has failed and waits for a retry is no risk: Swarm then keeps
+    /// the old task.
     var isUnsafeToUpdate: Bool { newTasks.contains(where: Self.isStarting) }
 
-    /// True if a new task is starting while its old task still serves, on any host.
+    /// True if, on any host, a replacement task is starting while the old task still serves traffic. Updating the
+    /// service now could stop the old task.
     static func isUnsafeToUpdate(_ tasks: [SwarmTask]) -> Bool {
         Set(tasks.compactMap(\.node)).contains { TaskReplacementProgress(tasks, from: $0).isUnsafeToUpdate }
     }
 
-    /// True if any of the tasks is starting on a host other than `host`, even if the task that it replaces is already
-    /// gone.
+    /// True if any of the tasks is starting on a host other than `host`. It does not matter whether the old task that
+    /// it replaces still exists.
     static func isStarting(_ tasks: [SwarmTask], besides host: String) -> Bool {
         tasks.contains { $0.node != host && isStarting($0) }
     }

@@ -5,20 +5,22 @@ import Foundation
 /// Each change is recorded in a service label, so that it can be found and reverted after a run is killed. Changing a
 /// service label restarts no task. The changes for different hosts are independent of each other.
 enum TemporaryServiceChange {
-    /// The prefix of the service label that marks a host that the service's tasks must leave. The host's ID follows the
-    /// prefix. The label's value names the run or the manual drain that set it.
+    /// The prefix of a service label. The label records that the service's tasks must leave a host; the host's ID
+    /// follows the prefix. The label's value names the run or the manual drain that set the label.
     static let excludeLabel = "evenkeel.away-from."
-    /// The prefix of the service label that marks the host on which the service's task must restart after the
+    /// The prefix of a service label. The label records that the service's task must restart on the same host after the
     /// maintenance. The host's ID follows the prefix.
     static let pinLabel = "evenkeel.returns-to."
-    /// The label that saves the service's original `UpdateConfig`.
+    /// The service label in which Evenkeel saves the service's original `UpdateConfig`, to restore it after the tasks
+    /// have moved.
     static let updateLabel = "evenkeel.update-config"
 
     static func isApplied(on spec: JSONValue) -> Bool {
         spec["Labels"].members.keys.contains { $0.hasPrefix(excludeLabel) || $0.hasPrefix(pinLabel) }
     }
 
-    /// The host IDs in the labels with this prefix, each with the run that set the label.
+    /// Finds the service labels whose key is the prefix `label` plus a host ID. Returns, for each of these host IDs,
+    /// the run that set the label.
     static func hosts(_ label: String, on spec: JSONValue) -> [String: String] {
         spec["Labels"].labels.reduce(into: [:]) { hosts, entry in
             if entry.key.hasPrefix(label) { hosts[String(entry.key.dropFirst(label.count))] = entry.value }
@@ -51,9 +53,10 @@ enum TemporaryServiceChange {
         return spec
     }
 
-    /// Reverts the change for one host, and keeps the changes for other hosts.
+    /// Removes the temporary constraint and label that Evenkeel added to a service's spec for one host. Keeps those for
+    /// other hosts.
     ///
-    /// - Returns: nil if the service has no such label for this host.
+    /// - Returns: the new spec. Nil if the service has no such label for this host.
     static func reverting(_ spec: JSONValue, _ label: String, _ host: String) throws -> JSONValue? {
         guard spec["Labels"][label + host] != .null else { return nil }
         var spec = spec
@@ -61,8 +64,8 @@ enum TemporaryServiceChange {
         let entry = "node.id\(label == excludeLabel ? "!=" : "==")\(host)"
         constrain(&spec) { constraints in
             var constraints = constraints
-            // Remove only the last matching constraint. The user may have set an identical one, and Evenkeel appends
-            // its own at the end.
+            // Remove only the last matching constraint. The user may have set an identical constraint, and Evenkeel
+            // always appends its own constraint at the end.
             if let index = constraints.lastIndex(of: entry) { constraints.remove(at: index) }
             return constraints
         }

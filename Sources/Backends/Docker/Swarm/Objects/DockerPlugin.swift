@@ -1,6 +1,6 @@
 /// A volume, network or log plugin of a Docker engine.
 struct DockerPlugin: Hashable, Sendable {
-    /// `Volume`, `Network` or `Log`.
+    /// The plugin's type: `Volume`, `Network` or `Log`.
     var type: String
     /// The plugin's name, optionally with a tag, as in `rexray/ebs:latest`.
     var name: String

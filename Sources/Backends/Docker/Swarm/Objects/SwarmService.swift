@@ -7,7 +7,7 @@ struct SwarmService: Hashable, Sendable {
     enum Mode: Hashable {
         case replicated(Int)
         case global
-        /// A job runs to completion. Every update, even of a label, runs it again.
+        /// A Swarm job, which runs to completion. Every update of the service, even of a label, runs the job again.
         case job
     }
 
@@ -30,7 +30,7 @@ struct SwarmService: Hashable, Sendable {
         return mode["Global"] == nil ? .job : .global
     }
 
-    /// True if the restart policy replaces a stopped task without limit.
+    /// True if the service's restart policy always replaces a stopped task, with no maximum number of attempts.
     var replacesStopped: Bool {
         let policy = template["RestartPolicy"]
         return policy["Condition"].text != "none" && policy["MaxAttempts"].intValue == 0
@@ -51,8 +51,9 @@ struct SwarmService: Hashable, Sendable {
     var blockingUpdate: (words: String, fix: String)? {
         guard hasExternalUpdate else { return nil }
         let isPaused = updateState.hasSuffix("paused")
-        // If the unfinished update is itself a rollback, do not suggest `docker service rollback`. Docker keeps only
-        // one earlier version of a service.
+        // If the unfinished update is itself a rollback, do not suggest `docker service rollback` to the user. Docker
+        // keeps only one earlier version of a service, so a second rollback would return to the version that was rolled
+        // back.
         let isRollback = updateState.hasPrefix("rollback")
         let end =
             isPaused ? "repair what stopped it, then run `docker service update \(name)`" : "wait until it is over"
@@ -72,7 +73,7 @@ struct SwarmService: Hashable, Sendable {
 }
 
 extension SwarmService {
-    /// `STACK/SERVICE`, or `default/SERVICE` for a service without a stack.
+    /// The service's name in the form `STACK/SERVICE`, or `default/SERVICE` for a service without a stack.
     var qualifiedName: PodID {
         let stack = labels["com.docker.stack.namespace"] ?? ""
         guard !stack.isEmpty, stack != "default", name.hasPrefix("\(stack)_"), name.count > stack.count + 1 else {

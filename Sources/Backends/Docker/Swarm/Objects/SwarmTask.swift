@@ -16,7 +16,7 @@ struct SwarmTask: Hashable, Sendable {
     var service: String { json["ServiceID"].text }
     /// The number of the replica that this task runs. Zero for a task of a global service.
     var slot: Int64 { json["Slot"].intValue }
-    /// The ID of the task's host. Nil until the task is scheduled. The state is checked too, because the task of a
+    /// The ID of the task's host. Nil until the task is scheduled. `NodeID` alone does not show that: the task of a
     /// global service has a `NodeID` even before it is scheduled.
     var node: String? { json["NodeID"].text.isEmpty || state <= .pending ? nil : json["NodeID"].text }
     /// The task's state. With a health check, `running` means that the check has passed.
@@ -27,8 +27,8 @@ struct SwarmTask: Hashable, Sendable {
 
     /// True if the task's container is running or may still start.
     var isLive: Bool { state <= .running }
-    /// True if Swarm wants the task to stop. The task's `state` stays `running` until it has stopped. The desired state
-    /// `complete` does not mean this, because a job's task has that desired state from the start.
+    /// True if Swarm wants the task to stop, even if the task's `state` is still `running`. Only desired states after
+    /// `complete` count, because a job's task has the desired state `complete` from the start.
     var isStopping: Bool { desiredState > .complete }
     /// The container's ID. Empty until the task has a container.
     var container: String { json["Status"]["ContainerStatus"]["ContainerID"].text }

@@ -11,6 +11,8 @@ struct SwarmPlacementRules {
     /// The network plugins that each service needs, by service ID.
     private let networks: [String: Set<DockerPlugin>]
 
+    /// Prepares the translation of Swarm placement constraints into node affinity, for the hosts of one swarm.
+    ///
     /// - Parameter nodes: the hosts. Their labels must include the attributes that constraints can use, such as
     ///   `node.role`.
     init(_ nodes: [Node], _ state: SwarmState) {
@@ -54,7 +56,8 @@ struct SwarmPlacementRules {
             )
             return
         }
-        // Swarm ignores upper and lower case when it compares values. No host matches a constraint with an unknown key.
+        // Collect the host label values that equal the constraint's value, ignoring upper and lower case as Swarm does.
+        // If Swarm does not know the constraint's key, no host matches.
         let present = Set(nodes.compactMap { $0.labels[key] }.filter { $0.lowercased() == value.lowercased() })
         let isKnown = HostConstraintLabels.isKnown(key)
         term.matchExpressions.append(
@@ -104,7 +107,8 @@ struct SwarmPlacementRules {
     private static let architectureAliases = [["amd64", "x86_64"], ["arm64", "aarch64"]]
 }
 
-/// The host attributes that constraints can use, such as `node.role`. Users select hosts by the same names.
+/// The host attributes that Swarm placement constraints can use, such as `node.role`. Users can also select hosts in
+/// Evenkeel by these names.
 enum HostConstraintLabels {
     static let operatingSystem = "node.platform.os"
     static let architecture = "node.platform.arch"

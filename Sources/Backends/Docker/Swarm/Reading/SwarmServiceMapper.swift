@@ -33,11 +33,11 @@ struct SwarmServiceMapper {
         return workload
     }
 
-    /// The service label with the number of tasks that may be unavailable at once.
+    /// The label with which users set how many tasks of a service may be unavailable at once.
     static let budgetLabel = "evenkeel.max-unavailable"
 
-    /// The disruption budget from the service label `evenkeel.max-unavailable`. A `start-first` service needs no
-    /// budget, because each new task is healthy before the old task stops.
+    /// The equivalent of a PDB, built from the service label `evenkeel.max-unavailable`. Nil for a service with the
+    /// move strategy `start-first`: each new task is healthy before the old task stops.
     var budget: DisruptionBudget? {
         guard case .replicated = service.mode, moveStrategy != .startFirst,
             let limit = service.labels[Self.budgetLabel].flatMap({ CountOrPercent($0) })
@@ -56,8 +56,8 @@ struct SwarmServiceMapper {
     /// because volumes with the same name on two hosts hold different data.
     func volumes(on node: String) -> [Volume] {
         guard moveStrategy == .stay else { return [] }
-        // For a job, ignore bind mounts: they do not keep its task on this host, and the task restarts on any host that
-        // fits.
+        // Select the mounts that tie the task to this host. The bind mounts of a Swarm job are not among them: the
+        // job's task restarts on any host that fits.
         let mounts = service.mounts.filter { service.isReplicated ? $0.mayLeaveDataBehind : $0.isLocalData }
         return mounts.map { mount in
             Volume(
@@ -78,9 +78,9 @@ struct SwarmServiceMapper {
         )
     }
 
-    /// Returns the node affinity of a task. Two kinds of task are pinned to their current host. One is the task of a
-    /// global job. The other belongs to a service with the move strategy `stay` that has no local volume to keep it
-    /// there.
+    /// Returns the node affinity of a task. Two kinds of task get an affinity to their current host. The first is the
+    /// task of a global job. The second is the task of a service that must stay on its host (move strategy `stay`). If
+    /// such a service has local data, its volume already ties the task to the host.
     private func affinity(on node: String?) -> [NodeSelectorTerm] {
         guard let node, moveStrategy == .stay else { return affinity }
         if service.mode == .job { return service.runsOnEachHost ? [Self.pinned(node)] : affinity }

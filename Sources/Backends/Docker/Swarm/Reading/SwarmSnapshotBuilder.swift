@@ -55,7 +55,7 @@ struct SwarmSnapshotBuilder {
         )
         for service in limited { allocatable.extended[service.replicasResource] = service.maxReplicas }
         var labels = HostConstraintLabels.labels(of: host)
-        // The host label `zone` names the failure domain.
+        // Use the host label `zone` as the Kubernetes zone label, which names the host's failure domain.
         if let zone = host.labels["zone"] { labels["topology.kubernetes.io/zone"] = zone }
         var node = Node(
             name: state.hosts.name(of: host.id) ?? host.id,
@@ -90,7 +90,7 @@ enum GenericResourceParser {
 extension SwarmService {
     /// The maximum number of the service's tasks on one host. 0 for no limit.
     var maxReplicas: Int64 { template["Placement"]["MaxReplicas"].intValue }
-    /// The name of an extended resource that models `maxReplicas`: each host offers that many, and each task requests
-    /// one.
+    /// The name of an artificial extended resource, with which Evenkeel models Swarm's limit of tasks per host
+    /// (`maxReplicas`). Each host offers `maxReplicas` units of the resource, and each task requests one unit.
     var replicasResource: String { "tasks of \(name)" }
 }

@@ -2,7 +2,7 @@
 struct SwarmState: Hashable, Sendable {
     var nodes: [SwarmNode]
     var services: [SwarmService]
-    /// All live tasks, and possibly some finished ones.
+    /// All tasks that are running or may still start, and possibly some finished tasks.
     var tasks: [SwarmTask]
     /// The response of `GET /swarm`.
     var swarm: JSONValue = .null
@@ -25,13 +25,14 @@ struct SwarmState: Hashable, Sendable {
         task.isStopping && nodes.contains { $0.id == task.node && $0.isDown }
     }
 
-    /// True if any task waits for a host. Ignores the tasks of removed jobs, because Swarm keeps those tasks forever.
+    /// True if any task is not yet scheduled to a host. Ignores the tasks of removed jobs, because Swarm keeps those
+    /// tasks forever.
     var hasUnscheduledTask: Bool {
         tasks.contains { $0.node == nil && $0.isLive && !$0.isStopping && service($0.service) != nil }
     }
 
     /// True if the host was uncordoned, but is not fully back in service. Either the host is not active yet, or a
-    /// service still has Evenkeel's temporary constraint for this host.
+    /// service still has the temporary placement constraint that Evenkeel added for the host's drain.
     func isReturning(_ node: SwarmNode) -> Bool {
         node.isAboutToReopen
             || node.availability == .active

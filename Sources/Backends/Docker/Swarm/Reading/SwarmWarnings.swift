@@ -118,6 +118,8 @@ extension SwarmService {
     /// says nothing, so that the image's health check applies.
     var hasHealthCheck: Bool? { Self.isHealthCheckEnabled(template["ContainerSpec"]["Healthcheck"]) }
 
+    /// True if a health check is defined, and false if it is disabled with `NONE`. Nil if `check` says nothing.
+    ///
     /// - Parameter check: the `Healthcheck` object of a service or an image.
     static func isHealthCheckEnabled(_ check: JSONValue) -> Bool? {
         let test = check["Test"].strings

@@ -12,8 +12,9 @@ struct TaskMoveRisks {
             )
         }
         guard case .replicated(let replicas) = service.mode else { return }
-        // The user cannot override this risk with a waiver. Moving the tasks would continue the unfinished update.
-        // Docker would then replace working tasks with new ones that may never become healthy.
+        // A service with an unfinished update, not started by Evenkeel, must not move. Moving its tasks would continue
+        // the update. Docker would then replace working tasks with new ones that may never become healthy. The user
+        // cannot accept this risk with a waiver.
         if let update = service.blockingUpdate {
             let why: LocalizableMessage = "\(update.words), and any change of the service would go on with it"
             risks.append(.immovable(why: why, fix: LocalizableMessage(update.fix)))

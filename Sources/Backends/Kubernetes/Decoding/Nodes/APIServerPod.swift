@@ -10,7 +10,8 @@ struct APIServerPod: Hashable, Sendable {
     /// The external etcd hosts in `--etcd-servers`. Loopback addresses are omitted.
     private(set) var etcdHosts: Set<String> = []
 
-    /// - Returns: nil if the pod is not an API server of this cluster.
+    /// Parses the version and the flags of an API server from its pod. Nil if the pod is not an API server of this
+    /// cluster.
     init?(_ pod: Pod, json cursor: JSONCursor) {
         guard pod.node != nil, pod.components?.contains(.apiServer) == true else { return nil }
         let containers = ContainerCommand.all(ofPodAt: cursor)
@@ -20,7 +21,7 @@ struct APIServerPod: Hashable, Sendable {
         etcdHosts = Set(Self.etcdHosts(in: server.commandLine))
     }
 
-    /// Reads `--etcd-servers=https://10.0.0.7:2379,https://[fd00::7]:2379`.
+    /// Returns the etcd hosts from an argument such as `--etcd-servers=https://10.0.0.7:2379,https://[fd00::7]:2379`.
     static func etcdHosts(in arguments: [String]) -> [String] {
         guard let flag = arguments.first(where: { $0.hasPrefix(etcdServersFlag) }) else { return [] }
         let hosts = flag.split(separator: "=", maxSplits: 1).last?.split(separator: ",").compactMap { address in

@@ -3,7 +3,7 @@ import ClusterModel
 /// The version that an API server reports: its release, and the older version that it may emulate.
 struct APIServerVersion: Hashable, Sendable {
     var release: Version?
-    /// Nil if the server emulates no older version.
+    /// The older Kubernetes version that the API server emulates (`--emulated-version`). Nil if it emulates none.
     var emulated: Version?
 
     /// Parses the response of `/version`.

@@ -2,17 +2,19 @@ import ClusterModel
 
 /// Determines from `metadata.managedFields` whether Evenkeel or another client has cordoned a node.
 ///
-/// Evenkeel sets `spec.unschedulable` and its owner annotation in one request, so one `managedFields` entry has both
-/// fields. The annotation alone is not reliable, because `kubectl uncordon` does not remove it. A later `kubectl
-/// cordon` gets a separate entry.
+/// When Evenkeel cordons a node, one request sets `spec.unschedulable` and an annotation that names the run or user. So
+/// one `managedFields` entry has both fields. The annotation alone is not reliable, because `kubectl uncordon` does not
+/// remove it. A later `kubectl cordon` gets a separate `managedFields` entry.
 struct CordonOwnership {
     private var isKnown = false
     private var isOurs = false
 
-    /// True if another client has cordoned the node, so Evenkeel's owner annotation is outdated. False if the node has
-    /// no `managedFields`, as in snapshots and in the output of `kubectl get`.
+    /// True if another client has cordoned the node. Evenkeel's annotation about who cordoned the node is then
+    /// outdated. False if the node has no `managedFields`, as in snapshots and in the output of `kubectl get`.
     var isExternalCordon: Bool { isKnown && !isOurs }
 
+    /// Reads from a node's `managedFields` which client has cordoned the node.
+    ///
     /// - Parameter cursor: a cursor at the node's `metadata`.
     init(metadata cursor: JSONCursor) throws {
         var cursor = cursor

@@ -1,10 +1,12 @@
 import Support
 
-/// Parses the lock of kured, the reboot daemon. An annotation on its DaemonSet names the nodes that may reboot now.
+/// Parses the lock of kured, the reboot daemon. The lock is an annotation on kured's DaemonSet, which names the nodes
+/// that may reboot now.
 enum KuredLock {
     static let annotation = "weave.works/kured-node-lock"
 
-    /// Parses `{"nodeID": …}` for one node, or a list of these under `locks`. Returns no nodes for any other text.
+    /// Returns the nodes that kured's lock annotation names. The text is `{"nodeID": …}` for one node, or has a list of
+    /// such objects under `locks`. Empty for any other text.
     static func nodes(in text: String) -> [String] {
         var nodes: [String] = []
         tryOrLog {

@@ -6,7 +6,9 @@ extension Node {
         try self.init(json: &cursor, JSONParseCache(), &images)
     }
 
-    /// - Parameter images: receives the names of the node's images, or nil if its status has no list.
+    /// Parses a Node object.
+    ///
+    /// - Parameter images: receives the names of the node's images, or nil if the node's status has no image list.
     init(json cursor: inout JSONCursor, _ shared: JSONParseCache, _ images: inout Set<String>?) throws {
         var head = ObjectMetadata()
         self.init(name: "", ready: false, allocatable: .zero)
@@ -17,8 +19,8 @@ extension Node {
             case "metadata":
                 let start = cursor
                 try head.read(&cursor, shared)
-                // Parse `managedFields` only if the node has Evenkeel's cordon owner annotation. The field is long, and
-                // most nodes do not have that annotation.
+                // Parse `managedFields` only if the node has the annotation with which Evenkeel records its own cordon.
+                // `managedFields` is long, and most nodes do not have that annotation.
                 if head.annotations[Node.cordonOwnerAnnotation] != nil {
                     isExternalCordon = try CordonOwnership(metadata: start).isExternalCordon
                 }
@@ -42,8 +44,9 @@ extension Node {
         let hold = head.annotations[MaintenanceHoldAnnotation.annotation].map {
             MaintenanceHoldAnnotation.parse($0, marker: MaintenanceHoldAnnotation.annotation)
         }
-        // Confirmed maintenance by another tool takes precedence. Next comes the hold annotation (`evenkeel.io/hold`),
-        // and last a mere sign that an autoscaler may delete the node.
+        // A node can have several signs that another tool or a user is working on it. A certain sign of maintenance by
+        // another tool takes precedence. Next comes the hold annotation (`evenkeel.io/hold`). Last comes an uncertain
+        // sign, for example that an autoscaler may delete the node.
         externalMaintenance = sign?.isCertain == true ? sign : hold ?? sign ?? clusterAPIMaintenance(head.annotations)
         if head.isTerminating, externalMaintenance?.isCertain != true {
             externalMaintenance = ExternalMaintenance(
@@ -56,8 +59,8 @@ extension Node {
 
     static let machineAnnotation = "cluster.x-k8s.io/machine"
 
-    /// Assumes that Cluster API has set a cordon, if Cluster API manages the node and the cordon has no known owner.
-    /// Cluster API cordons a node before it replaces the machine, and leaves no other sign.
+    /// Assumes that Cluster API has cordoned the node, if Cluster API manages the node and nothing shows who set the
+    /// cordon. Cluster API cordons a node before it replaces the machine, and leaves no other sign.
     private func clusterAPIMaintenance(_ annotations: Labels) -> ExternalMaintenance? {
         let key = Self.machineAnnotation
         guard unschedulable, cordonOwner == nil, let machine = annotations[key] else { return nil }

@@ -154,7 +154,8 @@ extension PreUpgradeClusterFacts {
         if head.name == "kubeadm-config" { isKubeadm = true }
         for text in texts where text.contains("apiVersion") {
             let found = ComponentConfigParser.arguments(in: text, source: "ConfigMap \(head.namespace)/\(head.name)")
-            // Ignore the `apiVersion` in `kubeadm-config`: each upgrade rewrites it in the newest version.
+            // Ignore the `apiVersion` in the ConfigMap `kubeadm-config`. An old version there is no problem, because
+            // each upgrade rewrites the ConfigMap in the newest version.
             arguments += head.name == "kubeadm-config" ? found.filter { $0.name != "apiVersion" } : found
         }
     }
@@ -169,7 +170,8 @@ extension PreUpgradeClusterFacts {
     }
 
     static let kindsWithAddresses: Set<String> = ["Ingress", "NetworkPolicy", "Service"]
-    /// The name under which the table of Kubernetes release changes lists IP addresses with leading zeros.
+    /// Evenkeel has a table of the changes in each Kubernetes release. This text identifies the table's entry about IP
+    /// addresses with leading zeros.
     private static let paddedAddress = "an address with leading zeros"
 
     private static func holdsPaddedAddress(_ bytes: Slice<UnsafeBufferPointer<UInt8>>) -> Bool {

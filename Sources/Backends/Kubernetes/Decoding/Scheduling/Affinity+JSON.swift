@@ -49,7 +49,9 @@ struct UnresolvedAffinityTerm: Hashable {
     private var matchKeys: [String] = []
     private var mismatchKeys: [String] = []
 
-    /// - Parameter unknown: collects the names of unknown fields.
+    /// Parses a pod affinity or anti-affinity term.
+    ///
+    /// - Parameter unknown: collects the names of fields that Evenkeel does not know.
     init(json cursor: inout JSONCursor, _ unknown: inout [String]) throws {
         try cursor.object { cursor, key in
             switch key {
@@ -65,8 +67,8 @@ struct UnresolvedAffinityTerm: Hashable {
         }
     }
 
-    /// Resolves the term for a pod. Without `namespaces` and `namespaceSelector`, the term applies to the pod's own
-    /// namespace.
+    /// Completes the affinity term with the namespace and labels of the pod that has the term. Without `namespaces` and
+    /// `namespaceSelector`, the term applies to the pod's own namespace.
     func term(of pod: PodID, _ labels: Labels) -> PodAffinityTerm {
         var term = term
         term.selector?.addLabelKeys(matchKeys, .in, with: labels)

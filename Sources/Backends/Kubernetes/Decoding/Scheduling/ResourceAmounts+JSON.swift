@@ -1,8 +1,8 @@
 import ClusterModel
 
 extension ResourceAmounts {
-    /// The cap for quantities: larger than any machine, but small enough to sum over a cluster without overflow. `100E`
-    /// is a legal quantity.
+    /// The upper limit for parsed resource quantities. Kubernetes allows huge quantities such as `100E`, which would
+    /// overflow. This limit is larger than any machine, but small enough to sum over a cluster.
     static let maxAmount: Int64 = 1 << 50
 
     /// Parses a resource list, such as `requests` or `allocatable`.

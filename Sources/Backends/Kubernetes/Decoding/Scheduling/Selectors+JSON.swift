@@ -1,7 +1,9 @@
 import ClusterModel
 
 extension Toleration {
-    /// - Parameter unknown: collects the names of unknown fields and operators.
+    /// Parses a toleration.
+    ///
+    /// - Parameter unknown: collects the names of fields and toleration operators that Evenkeel does not know.
     init(json cursor: inout JSONCursor, _ unknown: inout [String]) throws {
         var fields: [String: String] = [:]
         try cursor.object { cursor, key in

@@ -3,7 +3,7 @@ import ClusterModel
 /// A pod's tolerations.
 struct TolerationList {
     var items: [Toleration] = []
-    /// The names of unknown fields and operators.
+    /// The names of the fields and toleration operators (values of `operator`) that Evenkeel does not know.
     var unknown: [String] = []
 
     init(json cursor: inout JSONCursor) throws {

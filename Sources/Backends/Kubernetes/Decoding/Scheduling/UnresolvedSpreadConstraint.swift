@@ -44,7 +44,8 @@ struct UnresolvedSpreadConstraint: Hashable {
         for key in labelKeys {
             guard let value = labels[key], selector.matchLabels[key] != value else { continue }
             let same = LabelSelector.Requirement(key: key, operator: .in, values: [value])
-            // Since Kubernetes 1.34, the API server has already added this requirement to the selector.
+            // Add the requirement from `matchLabelKeys` only if the selector lacks it. Since Kubernetes 1.34, the API
+            // server adds this requirement itself.
             if !selector.matchExpressions.contains(same) { selector.matchExpressions.append(same) }
         }
         var constraint = constraint

@@ -3,7 +3,8 @@ import ClusterModel
 /// A parsed CSINode: the CSI drivers of a node, and the maximum number of volumes that each can attach.
 struct CSINodeLimits: Hashable {
     var node = ""
-    /// The limit by driver name. `Int.max` for a driver without a limit.
+    /// The maximum number of volumes that the node can attach, by CSI driver name. `Int.max` for a driver without a
+    /// limit.
     var counts: [String: Int] = [:]
     var topologyKeys: Set<String> = []
 
@@ -41,7 +42,8 @@ enum InTreeVolumes {
         migrations.first { field.is($0.field) }?.driver
     }
 
-    /// Reads an inline volume of a pod. The scheduler counts it against the CSI driver's limit too.
+    /// Reads a pod's inline volume of an in-tree type, such as `awsElasticBlockStore`. The scheduler counts such a
+    /// volume against the attach limit of the CSI driver that replaces the in-tree plugin.
     static func volume(in field: JSONStringSlice, _ cursor: inout JSONCursor) throws -> Volume? {
         guard let plugin = migrations.first(where: { field.is($0.field) }) else { return nil }
         var disk = ""
@@ -71,7 +73,7 @@ enum InTreeVolumes {
 
     private struct CSIMigration {
         var field: StaticString
-        /// The field that names the disk.
+        /// The field of the volume source that identifies the disk, such as `volumeID`.
         var disk: StaticString
         var provisioner: String
         var driver: String

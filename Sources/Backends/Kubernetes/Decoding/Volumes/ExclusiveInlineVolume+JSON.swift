@@ -2,12 +2,16 @@ import ClusterModel
 import Support
 
 extension ExclusiveInlineVolume {
-    /// The fields that identify the disk, by volume type. An AWS EBS disk is exclusive even if it is mounted read-only.
+    /// The inline volume types whose disk only one pod on a node can use, each with the fields that identify the disk.
+    /// For AWS EBS, this restriction applies even if the disk is mounted read-only.
     static let kinds = [
         "iscsi": ["iqn"], "rbd": ["pool", "image"], "gcePersistentDisk": ["pdName"],
         "awsElasticBlockStore": ["volumeID"],
     ]
 
+    /// Parses an inline volume whose disk only one pod on a node can use, such as an iSCSI disk. Nil for other volume
+    /// types.
+    ///
     /// - Parameter cursor: a cursor at a pod's volume source. The caller's cursor does not move.
     init?(_ kind: String, _ cursor: JSONCursor) {
         guard let members = Self.kinds[kind] else { return nil }

@@ -5,12 +5,12 @@ import KubernetesReleases
 struct PersistentVolumeClaim: Hashable {
     var id: ClaimID
     var volume = ""
-    /// Nil if the claim has no `storageClassName`.
+    /// The claim's `storageClassName`. Nil if it has none.
     var storageClass: String?
     var accessModes: Set<String> = []
     /// The requested size in bytes.
     var size: Int64 = 0
-    /// True if the annotation or the status shows that binding is complete.
+    /// True if the claim is bound to a volume, according to its status or its `bind-completed` annotation.
     var isBound = false
     var isTerminating = false
     /// True if a pod owns the claim. The claim is deleted with the pod, and the replacement pod gets a new one.
@@ -151,7 +151,8 @@ struct PersistentVolume: Hashable {
         portal.hasPrefix("[") ? String(portal.dropFirst().prefix { $0 != "]" }) : String(portal.prefix { $0 != ":" })
     }
 
-    /// Splits a zone label: `a__b` names two zones. An empty name makes the whole label invalid (`LabelZonesToSet`).
+    /// Splits the value of a volume's zone label into zones: `a__b` names two zones. Nil if a zone name is empty, as in
+    /// Kubernetes' `LabelZonesToSet`.
     private static func parseZones(_ text: String) -> Set<String>? {
         let zones = text.split(separator: "__", omittingEmptySubsequences: false)
             .map { $0.drop { $0 == " " } }

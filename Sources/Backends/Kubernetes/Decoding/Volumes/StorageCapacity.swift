@@ -57,8 +57,8 @@ struct CSIStorageCapacity {
         free = limits.min() ?? 0
     }
 
-    /// One label from the `nodeTopology` selector, as `key=value`. Used as an index key, to quickly find the capacity
-    /// objects for a node. Empty if the selector has no `matchLabels`.
+    /// One label from the `nodeTopology` selector, as `key=value`. Evenkeel indexes the CSIStorageCapacity objects by
+    /// this label, to quickly find the objects for a node. Empty if the selector has no `matchLabels`.
     fileprivate var indexLabel: String {
         nodes?.matchLabels.min { $0.key < $1.key }.map { "\($0.key)=\($0.value)" } ?? ""
     }
@@ -79,8 +79,9 @@ extension StorageObjects {
         return [name: claim.size]
     }
 
-    /// The resource name under which Evenkeel counts the storage capacity of a StorageClass. Nil if the scheduler does
-    /// not check the capacity: the driver reports no capacity, or the class binds volumes immediately.
+    /// Evenkeel models the storage capacity of a StorageClass as a node resource. Returns the name of that resource.
+    /// Nil if the scheduler does not check the capacity: the driver reports no capacity, or the class binds volumes
+    /// immediately.
     private func capacityResourceName(of storageClass: StorageClass) -> String? {
         guard !pools.isEmpty, storageClass.waitsForPod, let driver = storageClass.driver,
             capacityReportingDrivers.contains(driver)
@@ -88,7 +89,8 @@ extension StorageObjects {
         return Volume.capacityKey(of: driver, for: storageClass.name)
     }
 
-    /// The bytes available for new volumes, by node and capacity resource name.
+    /// The bytes that are available for new volumes, by node and then by StorageClass. The key of a StorageClass comes
+    /// from `capacityResourceName`.
     func capacity(on nodes: [Node], with pods: [Pod]) -> [String: [String: Int64]] {
         var available: [String: [String: Int64]] = [:]
         if pools.isEmpty || capacityReportingDrivers.isEmpty { return available }
@@ -104,7 +106,8 @@ extension StorageObjects {
         return available
     }
 
-    /// The bytes that ephemeral volumes use now, by capacity resource name and node.
+    /// The bytes that ephemeral volumes use now, by StorageClass and then by node. The key of a StorageClass comes from
+    /// `capacityResourceName`.
     private func ephemeralUsage(by pods: [Pod]) -> [String: [String: Int64]] {
         var taken: [String: [String: Int64]] = [:]
         for pod in pods where !pod.isFinished {
@@ -148,11 +151,11 @@ private struct EphemeralVolumeUsage {
         sum = byNode.values.reduce(into: 0) { $0.addCapped(by: $1) }
     }
 
-    /// The storage capacity of each node that uses one storage pool. Includes the space that the ephemeral volumes of
-    /// evicted pods will free.
+    /// Computes the storage capacity of each node in a group of nodes that share one storage pool (a
+    /// CSIStorageCapacity). The capacity includes the space that ephemeral volumes free when their pods are evicted.
     ///
-    /// If pods that move here from other pools could overfill this pool, the pool's free space is divided among its
-    /// nodes.
+    /// Pods from other pools may move to these nodes too. If their volumes could overfill this pool, each node gets
+    /// only an equal share of the pool's free space.
     func capacities(of nodes: [String], sharing free: Int64) -> [(key: String, value: Int64)] {
         let own = nodes.reduce(into: Int64(0)) { $0.addCapped(by: byNode[$1] ?? 0) }
         let isAmple = sum - own <= free

@@ -45,7 +45,8 @@ struct StorageObjects: Sendable {
         volume.onlyReplica = bound?.onlyReplica
         volume.replicas = bound?.replicas
         volume.driver = bound == nil ? storageClass(of: claim)?.driver : bound?.driver
-        // The attach/detach controller uses the volume's access modes, if it has any.
+        // Use the access modes of the PersistentVolume, as the attach/detach controller does. If the volume has none,
+        // use those of the claim.
         let modes = bound.map(\.accessModes).flatMap { $0.isEmpty ? nil : $0 } ?? claim.accessModes
         let isAttached = bound?.isShared != true && volume.driver.map(attaches) != false
         let isExclusive = !modes.isEmpty && modes.isDisjoint(with: ["ReadWriteMany", "ReadOnlyMany"])
@@ -84,8 +85,8 @@ struct StorageObjects: Sendable {
         return volume
     }
 
-    /// The binding state of a claim. A claim whose volume is gone counts as unbound, and so does a claim that is
-    /// deleted before it was bound. An unbound claim keeps new pods Pending.
+    /// The binding state of a PersistentVolumeClaim. Two special cases count as unbound: the claim's volume is gone, or
+    /// the claim was deleted before it was bound. An unbound claim keeps new pods Pending.
     private func binding(of claim: PersistentVolumeClaim) -> Volume.Binding {
         if claim.isBound {
             let isGone = !volumes.isEmpty && volumes[claim.volume] == nil

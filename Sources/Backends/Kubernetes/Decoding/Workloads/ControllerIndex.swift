@@ -12,7 +12,8 @@ struct ControllerIndex: Sendable {
     /// True if the cluster can resize pods in place, which is the default from Kubernetes 1.33.
     var resizesPods = true
 
-    /// True if a Deployment with a single pod starts the replacement pod before the old pod stops, where that is safe.
+    /// True if Evenkeel moves the only pod of a Deployment by a rollout restart instead of an eviction, where that is
+    /// safe. The new pod then starts before the old pod stops.
     var startsFirst = false
 
     /// The workloads of all top-level controllers.
@@ -22,8 +23,8 @@ struct ControllerIndex: Sendable {
             + replicaSetsByRollout.map { Workload(id: $0.key, parts: $0.value.values) }
     }
 
-    /// The ReplicaSets that belong to a controller whose kind Evenkeel does not read, such as an Argo Rollout. Indexed
-    /// by that controller.
+    /// The ReplicaSets that belong to a custom controller, such as an Argo Rollout, grouped by that controller.
+    /// Evenkeel does not read the objects of such custom kinds.
     var replicaSetsByRollout: [WorkloadID: [WorkloadID: Workload]] {
         var parts: [WorkloadID: [WorkloadID: Workload]] = [:]
         for controller in controllers.values {
@@ -33,12 +34,13 @@ struct ControllerIndex: Sendable {
         return parts
     }
 
-    /// The controllers that own each other in a cycle.
+    /// The controllers whose `ownerReferences` form a cycle.
     var cycles: [WorkloadID] {
         controllers.values.filter { $0.parent != nil }.map(\.workload.id).filter { top(of: $0) == $0 }
     }
 
-    /// Follows the owners of a controller to the top. Returns the controller itself if its owners form a cycle.
+    /// Follows the `ownerReferences` of a controller, and returns the top-level controller. For example, returns the
+    /// Deployment of a ReplicaSet. Returns the controller itself if the references form a cycle.
     func top(of id: WorkloadID) -> WorkloadID {
         guard let above = controllers[id]?.parent else { return id }
         var seen: Set<WorkloadID> = [id]
@@ -86,8 +88,8 @@ struct ControllerIndex: Sendable {
         let next = controller.revisions.revision(for: pod)
         if next.isEmpty || own.isEmpty || next == own {
             let changed = made.flatMap { mayBeResized($0) ? $0.footprint : nil }
-            // Use the controller's current template only if the pod has the newest revision. An older revision's
-            // template comes from its ControllerRevision.
+            // Find the template from which the pod was created. If the pod has the StatefulSet's newest revision, that
+            // is the controller's current template. Otherwise the template comes from the pod's ControllerRevision.
             let isNewest = controller.revisions.isNewest(own) || own.isEmpty || next.isEmpty
             let template = isNewest ? controller.template : revision(own, of: pod)
             pod.replacementSpec = template?.replacementOfSameRevision(pod, made: changed) ?? .same
@@ -109,8 +111,8 @@ struct ControllerIndex: Sendable {
         if next.requests != pod.replacement.requests { pod.replacementSpec = .other(next) }
     }
 
-    /// True if the pod may have been resized in place. A kubelet that supports in-place resize can be recognized: it
-    /// reports each container's resources in the pod's status.
+    /// True if the pod may have been resized in place. A kubelet that supports in-place resize reports each container's
+    /// resources in the pod's status, so such a report is a sign of support.
     private func mayBeResized(_ made: SharedContainerSpecs) -> Bool {
         !made.areAsAdmitted && (resizesPods || !made.footprint.reported.isEmpty)
     }

@@ -3,7 +3,7 @@ import ClusterModel
 /// A ControllerRevision of a StatefulSet: its current or an earlier pod template.
 struct ControllerRevision: Hashable {
     var id = PodID(namespace: "", name: "")
-    /// Nil if the revision does not belong to a StatefulSet.
+    /// The pod template that the ControllerRevision stores. Nil if the revision does not belong to a StatefulSet.
     var template: PodTemplate?
 
     init(json cursor: inout JSONCursor, _ shared: JSONParseCache) throws {

@@ -8,9 +8,9 @@ struct WorkloadController: Hashable {
     var template: PodTemplate?
     /// The revisions of a StatefulSet.
     var revisions = StatefulSetRevisions()
-    /// True if Evenkeel may move the pod by a rollout restart instead of an eviction. The rollout must start the new
-    /// pod before it stops the old one. Also, no annotation may select a method for the move, and no GitOps tool may
-    /// manage the controller.
+    /// True if Evenkeel may move the pod by a rollout restart instead of an eviction. Three conditions must hold. The
+    /// rollout starts the new pod before it stops the old one. The user has not chosen with an annotation how the pod
+    /// moves. And no GitOps tool manages the controller.
     private var mayStartFirst = false
     /// The reason why an eviction would not move a pod: the pod would get no replacement, or the replacement would
     /// return to the same node.
@@ -88,18 +88,19 @@ struct WorkloadController: Hashable {
 
     /// The reason why a pod of this controller should not be evicted, if any.
     ///
-    /// - Parameter failures: the number of failed pods with the same Job index.
+    /// - Parameter failures: for an indexed Job, how many earlier pods with the same completion index have failed.
     func evictionRisk(after failures: Int) -> EvictionRisk? {
         ownEvictionRisk ?? indexFailureLimit.flatMap { failures < $0.failures ? nil : $0.risk }
     }
 
-    /// The number of failures that the pod's Job index may still have. Nil without `backoffLimitPerIndex`.
+    /// For an indexed Job: how many more pods with the same completion index may fail before the index fails. Nil
+    /// without `backoffLimitPerIndex`.
     func failuresLeft(after failures: Int) -> Int? { indexFailureLimit.map { max(0, $0.failures - failures) } }
 
-    /// The workload that this controller is a part of: a ReplicaSet's Deployment or Argo Rollout.
+    /// The workload that this controller is a part of. For a ReplicaSet, that is its Deployment or Argo Rollout.
     ///
-    /// Other owned controllers are workloads of their own, such as a CronJob's Jobs or an operator's StatefulSets.
-    /// Evenkeel knows their replica count, but not that of their owner.
+    /// Nil for other controllers with an owner, such as a CronJob's Jobs or the StatefulSets of a Kubernetes operator.
+    /// They are workloads of their own, because Evenkeel knows their replica count, but not the count of their owner.
     var parent: WorkloadID? {
         guard let owner, OwnerReference(kind: workload.id.kind, name: "").replacesAtOnce else { return nil }
         let parentID = WorkloadID(kind: owner.kind, namespace: workload.id.namespace, name: owner.name)

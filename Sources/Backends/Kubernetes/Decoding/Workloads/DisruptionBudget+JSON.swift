@@ -1,6 +1,8 @@
 import ClusterModel
 
 extension DisruptionBudget {
+    /// Parses a PodDisruptionBudget.
+    ///
     /// - Parameter isBeta: true for `policy/v1beta1`, where an empty selector selects nothing.
     init(json cursor: inout JSONCursor, isBeta: Bool, _ shared: JSONParseCache = JSONParseCache()) throws {
         var head = ObjectMetadata()

@@ -4,7 +4,7 @@ import ClusterModel
 ///
 /// Source: `pkg/controller/job` of Kubernetes.
 struct JobFailureRules: Hashable {
-    /// Nil if the API server's default applies.
+    /// The Job's `backoffLimit`. Nil if the field is not set, so that the API server's default applies.
     private var backoffLimit: Int?
     private var backoffLimitPerIndex: Int?
     private var maxFailedIndexes: Int?
@@ -15,7 +15,7 @@ struct JobFailureRules: Hashable {
     /// True if the Job has already succeeded or failed, and its last pods are terminating.
     private var isFinished = false
 
-    /// The pod annotation with the number of earlier failures of the same index.
+    /// The pod annotation of an indexed Job that says how many earlier pods with the same completion index have failed.
     static let failuresAnnotation = "batch.kubernetes.io/job-index-failure-count"
     static let terminalConditions: Set<String> = ["Complete", "Failed", "FailureTarget", "SuccessCriteriaMet"]
 
@@ -23,15 +23,16 @@ struct JobFailureRules: Hashable {
     ///
     /// - Parameter template: the Job's pod template.
     func failures(of template: PodTemplate?) -> JobFailureCount? {
-        // The default is 6. With `backoffLimitPerIndex`, the API server sets no limit for the whole Job.
+        // The default `backoffLimit` is 6. If the Job has `backoffLimitPerIndex`, the API server sets no default limit
+        // for the whole Job.
         guard let limit = backoffLimit ?? (backoffLimitPerIndex == nil ? 6 : nil), !isFinished,
             countsEvictionAsFailure(template)
         else { return nil }
         return JobFailureCount(limit: limit, count: failed)
     }
 
-    /// The eviction risk of a Job whose `podFailurePolicy` fails the whole Job, or the pod's index, as soon as one pod
-    /// is evicted.
+    /// Returns an eviction risk if a single eviction would fail the whole Job, or the pod's completion index. That
+    /// depends on the Job's `podFailurePolicy`.
     func evictionRisk(_ template: PodTemplate?) -> EvictionRisk? {
         if isFinished { return nil }
         let rules = matchingRules(template).compactMap(\.self)
@@ -46,8 +47,8 @@ struct JobFailureRules: Hashable {
         return nil
     }
 
-    /// The failure limit for each index. Nil without `backoffLimitPerIndex`, or if an eviction does not count as a
-    /// failure.
+    /// The number of failures that each completion index of the Job may have. Nil without `backoffLimitPerIndex`, or if
+    /// an eviction does not count as a failure.
     func indexFailureLimit(_ template: PodTemplate?) -> JobIndexFailureLimit? {
         guard let backoffLimitPerIndex, !isFinished, countsEvictionAsFailure(template) else { return nil }
         let why: LocalizableMessage =
@@ -83,7 +84,8 @@ struct JobFailureRules: Hashable {
     }
 }
 
-/// The number of failures that one Job index may have, and the eviction risk once that number is reached.
+/// For an indexed Job: the number of pod failures that one completion index may have. Also holds the risk that an
+/// eviction has once an index has reached that number.
 struct JobIndexFailureLimit: Hashable {
     var failures: Int
     var risk: EvictionRisk

@@ -1,18 +1,18 @@
 import ClusterModel
 
-/// Groups the StatefulSets of a LeaderWorkerSet.
+/// Groups the StatefulSets that belong to one LeaderWorkerSet.
 ///
-/// The leaders are in a StatefulSet with the set's name. The workers of each group are in a StatefulSet with their
-/// leader's name.
+/// A LeaderWorkerSet has one StatefulSet for all leader pods, which is named like the LeaderWorkerSet. Each leader's
+/// workers are in a further StatefulSet, which is named like the leader pod.
 enum LeaderWorkerSets {
     /// The label on all pods of a LeaderWorkerSet. Its value is the set's name.
     static let label = "leaderworkerset.sigs.k8s.io/name"
 
-    /// Records that the StatefulSets of a LeaderWorkerSet belong to one application (`Cluster.serviceGroups`). Applies
-    /// only if the set has several leader-worker groups.
+    /// Records that the StatefulSets of a LeaderWorkerSet form one application, so that Evenkeel limits their
+    /// disruption together. Applies only if the LeaderWorkerSet has several groups of a leader and its workers.
     ///
-    /// The names of the worker StatefulSets are computed from the number of groups, because a restarting group has no
-    /// StatefulSet.
+    /// The names of the worker StatefulSets are computed from the number of groups. They cannot be read from the
+    /// cluster, because a restarting group has no StatefulSet.
     static func join(in cluster: inout Cluster) {
         for leaders in leaders(in: cluster) {
             guard let groups = cluster.workloads[leaders]?.replicas, groups > 1 else { continue }

@@ -3,8 +3,9 @@ import ClusterModel
 /// Recognizes from a PDB's selector that a Kubernetes operator manages the PDB. Such a PDB allows no disruption until
 /// the operator has prepared or moved the pods itself.
 ///
-/// An operator may also create ordinary PDBs, for poolers, connectors, exporters or dashboards. The operator never
-/// relaxes those PDBs. Each selector below comes from the source code of its operator.
+/// The same operator may also create ordinary PDBs, for example for poolers or exporters. These must not match, because
+/// the operator never changes them to allow an eviction. Each selector below comes from the source code of its
+/// operator.
 extension DisruptionBudget.ManagingOperator {
     init?(of selector: LabelSelector?) {
         guard let selector else { return nil }
@@ -66,8 +67,8 @@ extension DisruptionBudget.ManagingOperator {
             return Self(
                 name: name,
                 actionText: "lets another instance take over once the node is cordoned",
-                // Require the role label, to select only database instances. Pooler pods have the cluster label too,
-                // but no role label.
+                // Select the pods of the database cluster that have a role label, which are the database instances.
+                // Pods of the connection pooler have the cluster label too, but no role label.
                 peers: LabelSelector(matchLabels: ["\(domain)/cluster": cluster], having: role),
                 fix: "give its Cluster a second instance, or set enablePDB to false there"
             )
@@ -76,8 +77,10 @@ extension DisruptionBudget.ManagingOperator {
     }
 
     /// Recognizes the PDBs of Zalando's postgres-operator. Source: `generatePrimaryPodDisruptionBudget` and
-    /// `generateCriticalOpPodDisruptionBudget` in `pkg/cluster/k8sres.go`. Without `pdb_master_label_selector`, the PDB
-    /// for the primary selects all instances, and the operator never relaxes that PDB.
+    /// `generateCriticalOpPodDisruptionBudget` in `pkg/cluster/k8sres.go`.
+    ///
+    /// If the operator's option `pdb_master_label_selector` is off, the PDB for the primary selects all instances. The
+    /// operator never changes that PDB to allow an eviction.
     private static func zalando(_ selector: LabelSelector) -> Self? {
         let (name, role) = ("Zalando's postgres-operator", "spilo-role")
         if selector.value(of: "critical-operation") == "true" {
@@ -149,7 +152,8 @@ extension DisruptionBudget.ManagingOperator {
 enum StrimziDrainCleaner {
     static let label = "strimzi.io/name"
 
-    /// The suffix by which the Drain Cleaner recognizes a pod. Empty for other pods.
+    /// Returns the name suffix (`-kafka` or `-zookeeper`) by which Strimzi's Drain Cleaner recognizes the pods that it
+    /// moves. Empty for other names.
     static func suffix(of name: String) -> String { ["-kafka", "-zookeeper"].first(where: name.hasSuffix) ?? "" }
 }
 

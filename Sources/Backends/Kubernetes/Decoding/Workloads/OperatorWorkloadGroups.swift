@@ -6,15 +6,17 @@ import ClusterModel
 /// Evenkeel limits the disruption of these workloads together, as one application, even if no Service selects all of
 /// them.
 enum OperatorWorkloadGroups {
-    /// Identifies a group by namespace, owner and role.
+    /// Identifies a group of workloads that a Kubernetes operator runs together. The workloads share a namespace, an
+    /// owning custom resource, and a role such as their `app` label.
     private struct GroupKey: Hashable {
         var namespace: String
         var owner: OwnerReference
         var role: String
     }
 
-    /// Adds the groups of workloads that belong to one custom resource to the cluster. Only workloads without a PDB are
-    /// grouped. The groups serve the disruption limit that Evenkeel applies where there is no PDB.
+    /// Finds the workloads without a PDB that belong to the same custom resource, and records each such group in
+    /// `cluster`. Where there is no PDB, Evenkeel applies its own disruption limit. That limit then applies to the
+    /// whole group together.
     static func join(in cluster: inout Cluster) {
         var groups: [GroupKey: Set<WorkloadID>] = [:]
         for row in cluster.templateRanges {
@@ -28,21 +30,23 @@ enum OperatorWorkloadGroups {
         for group in groups.values where group.count > 1 { join(group, in: &cluster) }
     }
 
-    /// Adds a group of workloads to the cluster. If a member is already in a group of workloads behind one Service, the
-    /// two groups are merged.
+    /// Records in `cluster` that these workloads form one application, whose disruption Evenkeel limits together. A
+    /// workload may already be in another such group, because of a shared Service. The two groups are then merged.
     private static func join(_ group: Set<WorkloadID>, in cluster: inout Cluster) {
         let all = group.union(group.flatMap { cluster.serviceGroups[$0] ?? [] }).sorted()
         for workload in all { cluster.serviceGroups[workload] = all }
     }
 
-    /// Workloads of one owner are grouped if this function returns the same value for them. All StatefulSets get the
-    /// same value. A single-replica Deployment gets the value of its app label.
+    /// Returns the role of a workload within the custom resource that owns it. Workloads with the same owner and role
+    /// are treated as one application. All StatefulSets get the same role. The role of a single-replica Deployment is
+    /// the value of its app label.
     private static func role(of pod: Pod, in workload: Workload) -> String? {
         if workload.id.kind == "StatefulSet" { return "" }
         return workload.replicas == 1 ? pod.labels["app"] ?? pod.labels["app.kubernetes.io/name"] : nil
     }
 
-    /// Owners that install unrelated workloads, such as a HelmRelease. Their workloads do not form a group.
+    /// The owner kinds that install unrelated workloads, such as HelmRelease. Workloads that share such an owner are
+    /// not treated as one application.
     private static let deployers: Set<String> = [
         "App", "Application", "HelmRelease", "Kustomization", "Pod", "ResourceTracker",
     ]

@@ -24,7 +24,8 @@ struct PodFailurePolicyRule: Hashable {
 
     /// True if the rule matches an evicted pod whose containers exit with this code.
     ///
-    /// - Parameter template: shows which containers are init containers that have already finished.
+    /// - Parameter template: the Job's pod template. It shows which containers are init containers, which have already
+    ///   finished at the time of an eviction.
     func matches(_ code: Int, _ template: PodTemplate?) -> Bool {
         guard let codes else { return matchesDisruptionTarget }
         if let container = codes.container, template?.isPlainInitContainer(in: container) == true { return false }

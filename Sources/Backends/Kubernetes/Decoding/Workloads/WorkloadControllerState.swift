@@ -23,8 +23,8 @@ struct WorkloadControllerState {
         isOrdered = kind == "StatefulSet"
     }
 
-    /// True if a rollout of a single pod starts the new pod before it stops the old one. A paused rollout creates no
-    /// pod.
+    /// True if a rollout of this Deployment starts the new pod before it stops its only old pod. False for a paused
+    /// Deployment, which creates no pod.
     var surges: Bool { kind == "Deployment" && hasSurge && !isRecreated && !isPaused }
 
     /// The reason why an eviction would not move a pod: the pod would get no replacement, or the replacement would

@@ -6,11 +6,12 @@ struct WorkloadGroupFinder {
     private let cluster: Cluster
     private let services: ServiceIndex
     private let singlePodWorkloads: Set<WorkloadID>
-    /// Consecutive pods often have the same template. This array has the index of the first pod of each such sequence.
+    /// The indices of the pods to examine. Consecutive pods in the cluster's list often have the same template, and
+    /// only the first of them is included.
     private let pods: [Int]
 
-    /// Returns, for each single-pod workload, all workloads in its group behind a Service. Each list is sorted, and
-    /// includes the workload itself.
+    /// Finds the single-pod workloads that share a Service, and so form one application. Returns, for each such
+    /// workload, the sorted list of all workloads in its group, including itself.
     ///
     /// - Parameter selectors: the selector of each Service.
     static func find(behind selectors: [PodID: Labels], in cluster: Cluster) -> [WorkloadID: [WorkloadID]] {
@@ -22,7 +23,8 @@ struct WorkloadGroupFinder {
     }
 
     /// The custom resources that own exactly one pod. Evenkeel counts the pods, because it does not read the replica
-    /// count of custom kinds. Some Kubernetes operators, such as TiDB's, have one object for each member.
+    /// count of custom kinds. Some Kubernetes operators, such as TiDB's, create one custom resource for each member of
+    /// a database cluster.
     private static func customSinglePodWorkloads(in cluster: Cluster) -> Set<WorkloadID> {
         var pods: [WorkloadID: Int] = [:]
         for row in cluster.templateRanges {
@@ -55,7 +57,8 @@ struct WorkloadGroupFinder {
         return partners
     }
 
-    /// The pods of each Service that selects several single-pod workloads, and no workload with more replicas.
+    /// The pods behind each Service, as indices. Includes only Services that select several single-pod workloads, and
+    /// no workload with more replicas.
     private var members: [PodID: [Int]] {
         var members: [PodID: [Int]] = [:]
         for pod in pods {
@@ -74,8 +77,8 @@ struct WorkloadGroupFinder {
     }
 
     /// True if the pods behind a Service seem to be members of one application, such as a quorum. Stateful pods are
-    /// assumed to be members. Deployments behind one Service often differ in purpose, so their pods are members only if
-    /// all have equal requests.
+    /// always assumed to be members. Different Deployments behind one Service often have different purposes. So their
+    /// pods count as members only if all have equal resource requests.
     private func areMembers(_ behind: [Int]) -> Bool {
         let first = cluster.pods[behind[0]]
         return behind.allSatisfy { cluster.pods[$0].workload?.kind != "Deployment" }

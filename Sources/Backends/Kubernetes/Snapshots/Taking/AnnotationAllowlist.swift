@@ -10,7 +10,7 @@ enum AnnotationAllowlist {
     }
 
     /// Reduces an annotation's value to what planning needs. The value becomes empty if only the annotation's presence
-    /// matters. Of kured's lock, only the node names are kept.
+    /// matters. In the lock annotation of kured (the reboot daemon), only the node names are kept.
     static func value(_ text: String, of key: String) -> String {
         if presenceOnlyKeys.contains(key) || key.hasPrefix("vpa") { return "" }
         guard key == KuredLock.annotation else { return text }
@@ -30,7 +30,8 @@ enum AnnotationAllowlist {
             ]
     )
 
-    /// Annotations for which only their presence matters.
+    /// The annotations for which planning only needs to know that they exist. A snapshot stores them with an empty
+    /// value.
     private static let presenceOnlyKeys: Set<String> = Set(
         [Pod.mirrorAnnotation, Node.scaleDownAnnotation, PersistentVolumeClaim.boundAnnotation]
             + WorkloadController.syncAnnotations

@@ -3,6 +3,8 @@ import KubernetesReleases
 
 /// The fields that a snapshot keeps for each kind, in addition to `kind` and `apiVersion`.
 extension FieldAllowlist {
+    /// Returns the fields that a snapshot keeps for objects of this kind.
+    ///
     /// - Parameter isIdle: true for a controller with zero replicas, whose pod spec is not needed.
     static func members(of kind: String, isIdle: Bool = false) -> [String: FieldAllowlist] {
         if let members = byKind[kind] { return members }
@@ -47,12 +49,14 @@ extension FieldAllowlist {
         ["metadata": .object(head.merging(["labels": syncLabels]) { $1 })]
     ) { $1 }
 
-    /// The labels of Argo CD and Flux decide whether a Deployment may start its new pod first.
+    /// The snapshot keeps the labels of Argo CD and Flux. If one of these tools manages a Deployment, Evenkeel does not
+    /// move its pod by a rollout restart.
     private static let syncLabels = FieldAllowlist.object(
         Dictionary(uniqueKeysWithValues: WorkloadController.syncLabels.map { ($0, FieldAllowlist.name) })
     )
 
-    /// The template's labels show which PDBs select a workload that has no pods now.
+    /// For a workload that has no pods now, the snapshot keeps only the labels of the pod template. The labels show
+    /// which PDBs select the workload.
     private static let labelsOnlyTemplate = FieldAllowlist.object(["metadata": .object(["labels": .labels])])
 
     private static let controllerSpec: [String: FieldAllowlist] = [

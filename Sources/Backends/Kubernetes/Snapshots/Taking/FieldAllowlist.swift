@@ -2,7 +2,8 @@
 indirect enum FieldAllowlist: Sendable {
     /// A value that is copied unchanged: a quantity, a version, a time, or a word that Kubernetes defines.
     case plain
-    /// A map of quantities by resource name. A taint key that equals one of these resource names is not anonymized.
+    /// A map of quantities by resource name, such as a container's requests. Anonymization keeps these resource names,
+    /// also where a taint uses one as its key.
     case amounts
     /// A UID that identifies the cluster. An anonymous snapshot omits it.
     case identity
@@ -10,7 +11,7 @@ indirect enum FieldAllowlist: Sendable {
     case name
     /// The key of a label or a taint.
     case key
-    /// A label or taint value that belongs to the `key` field of the same object.
+    /// The value of a label or a taint. The label's or taint's key is in the `key` field of the same JSON object.
     case value
     /// Only the presence of the field is kept, not its content.
     case presence
@@ -20,10 +21,10 @@ indirect enum FieldAllowlist: Sendable {
     case expression
     /// A command line, of which only the API server's `--etcd-servers` flag is kept.
     case etcdServersFlag
-    /// A value that is kept only for a container with `imagePullPolicy: Never`.
+    /// A value that the snapshot keeps only for a container with `imagePullPolicy: Never`.
     case ifNeverPulled(FieldAllowlist)
-    /// An `emptyDir` field, which is kept only if the pod stores data in `emptyDir` volumes. This is decided when the
-    /// snapshot is taken, because the snapshot omits the volume mounts.
+    /// An `emptyDir` field, which the snapshot keeps only if the pod stores data in `emptyDir` volumes. Only the volume
+    /// mounts show whether it does, and the snapshot omits them. So the decision is made when the snapshot is taken.
     case emptyDir(FieldAllowlist)
     case labels
     /// Only the annotations that planning reads.
@@ -35,7 +36,7 @@ indirect enum FieldAllowlist: Sendable {
     case attributes(FieldAllowlist)
     /// An object with only these members.
     case object([String: FieldAllowlist])
-    /// An object of which these members are kept. If Evenkeel does not know a member at all, the member's name is kept
-    /// too, because the member may affect scheduling.
+    /// A JSON object of which the snapshot keeps the listed members. Members in `knowing` are dropped. Of any other
+    /// member, the snapshot keeps the name, because a member that Evenkeel does not know may affect scheduling.
     case strict([String: FieldAllowlist], knowing: JSONFieldNameSet)
 }

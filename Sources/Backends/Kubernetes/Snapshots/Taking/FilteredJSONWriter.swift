@@ -3,13 +3,14 @@ import ClusterModel
 /// Copies the JSON fields that an allowlist keeps, without white space.
 struct FilteredJSONWriter {
     var json: [UInt8] = []
-    /// Nil if names are not anonymized.
+    /// Replaces real names with aliases. Nil if the snapshot is not anonymized.
     private let aliases: NameAnonymizer?
     /// The key of the taint, toleration or selector requirement that is being copied.
     private var pairKey = ""
     /// True if the container that is being copied has `imagePullPolicy: Never`.
     private var isNeverPulled = false
-    /// False for a pod that stores no data in `emptyDir` volumes.
+    /// True if the writer keeps the pod's `emptyDir` volumes in the snapshot. False for a pod that stores no data in
+    /// them.
     var keepsEmptyDirs = true
 
     init(_ aliases: NameAnonymizer? = nil) { self.aliases = aliases }

@@ -37,7 +37,9 @@ package struct KubernetesSnapshot: PortableSnapshot {
         }
     }
 
-    /// - Returns: the anonymized snapshot, and the aliases of all names and of the single words in these names.
+    /// Returns a copy of the snapshot in which all user-chosen names are replaced by aliases.
+    ///
+    /// - Returns: the copy, and the aliases of all names and of the single words in these names.
     package func anonymized() throws -> (snapshot: any PortableSnapshot, names: [(name: String, alias: String)]) {
         let aliases = NameAnonymizer()
         _ = try objects.renamed(aliases)
@@ -67,7 +69,8 @@ package struct KubernetesSnapshot: PortableSnapshot {
 // MARK: What is no object
 
 extension KubernetesSnapshot {
-    /// The JSON of the list's members before `items`. `ObjectCollector` reads them back.
+    /// Returns the JSON fields that the snapshot's `List` has before `items`, such as the server version.
+    /// `KubernetesObjectCollector` parses these fields when the snapshot is read.
     private func header(_ version: Version?) -> String {
         var members = ["\"kind\":\"List\"", "\"apiVersion\":\"v1\""]
         if let release = version ?? server?.release {
@@ -106,7 +109,7 @@ extension KubernetesSnapshot {
 }
 
 extension SnapshotWarning {
-    /// Parses a snapshot's entry for a kind that could not be listed.
+    /// Parses a snapshot's note that one kind of object could not be listed when the snapshot was taken.
     init?(notListed fields: [String: String]) {
         guard let kind = fields["kind"] else { return nil }
         switch fields["reason"] {

@@ -27,7 +27,8 @@ final class NameAnonymizer {
     /// eviction order and the revision of its replacement.
     func keepNumber(ofPod name: String) { orderedPods.insert(name) }
 
-    /// The aliases of all names and of all single words, because a message may contain part of a name.
+    /// The aliases of all whole names, and of all single words in these names. The words are included because a message
+    /// may contain only part of a name.
     var all: [String: String] { words.merging(names.filter { $0.key != $0.value }) { $1 } }
 
     /// Assigns an alias to each collected word.
@@ -106,8 +107,8 @@ extension NameAnonymizer {
         return Instant(deadline: moment) == nil ? name(text) : moment + name(String(text.dropFirst(moment.count)))
     }
 
-    /// Anonymizes only the domain of a device attribute. The attribute's name is kept, because it also appears in the
-    /// code of CEL expressions, which is not anonymized.
+    /// Anonymizes the domain in a device attribute such as `gpu.example.com/model`, and keeps the name after the slash.
+    /// That name also appears in the code of CEL expressions, which is not anonymized.
     func attribute(_ text: String) -> String {
         guard let slash = text.lastIndex(of: "/") else { return text }
         return name(String(text[..<slash])) + text[slash...]
@@ -129,6 +130,8 @@ extension NameAnonymizer {
         return result
     }
 
+    /// Reads one string literal of a CEL expression, and returns it anonymized.
+    ///
     /// - Parameter code: the CEL code before the string literal. This code shows whether the literal is a raw string,
     ///   and whether it is a quantity.
     private func stringLiteral(

@@ -63,7 +63,7 @@ extension PreUpgradeClusterFacts {
     }
 
     func renamed(_ aliases: NameAnonymizer) -> PreUpgradeClusterFacts {
-        /// In a text such as `pod shop/db-0`, only the last word contains names.
+        /// Anonymizes the description of an object, such as `pod shop/db-0`. Only the last word contains names.
         func rename(_ object: String) -> String {
             let words = object.split(separator: " ").map(String.init)
             let names = (words.last ?? "").split(separator: "/").map { aliases.name(String($0)) }
@@ -73,7 +73,7 @@ extension PreUpgradeClusterFacts {
         for index in arguments.indices { other.arguments[index].node = arguments[index].node.map(aliases.name) }
         other.uses = uses.mapValues { Set($0.map(rename)) }
         other.inspectedNodes = Set(inspectedNodes.map(aliases.name))
-        // Replace the error messages, because they name the server and the user.
+        // Replace the error messages with a fixed text, because they contain the real names of the server and the user.
         other.unreadParts = unreadParts.mapValues { _ in "it could not be read when the snapshot was taken" }
         return other
     }

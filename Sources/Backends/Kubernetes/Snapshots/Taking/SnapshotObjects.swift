@@ -13,6 +13,8 @@ struct SnapshotObjects: Sendable {
 
     mutating func merge(_ other: SnapshotObjects) { append(other.json) }
 
+    /// Adds one Kubernetes object to the snapshot, reduced to the fields that Evenkeel reads.
+    ///
     /// - Parameters:
     ///   - version: the API version of the object's manifest; nil if unknown.
     ///   - pod: the parsed pod, if the object is a pod. Supplies facts that come from container fields which the
@@ -42,14 +44,16 @@ struct SnapshotObjects: Sendable {
         append(writer.json)
     }
 
-    /// True for alpha and beta versions of built-in APIs. Kubernetes removes no other versions.
+    /// True if a Kubernetes release may remove this API version. Kubernetes removes only the alpha and beta versions of
+    /// its built-in APIs.
     private static func mayBeRemoved(_ version: String) -> Bool {
         guard version.contains("alpha") || version.contains("beta") else { return false }
         let group = version.prefix { $0 != "/" }
         return !group.contains(".") || group.hasSuffix(".k8s.io")
     }
 
-    /// True if the object is worth keeping. A cluster has thousands of objects of some kinds, and few of them matter.
+    /// True if the snapshot should keep the object. For some kinds, a cluster has thousands of objects, and Evenkeel
+    /// needs only a few of them.
     private static func isRelevant(_ type: KubernetesObjectType, _ cursor: JSONCursor) throws -> Bool {
         var ahead = cursor
         switch type.kind {

@@ -23,7 +23,8 @@ enum WellKnownNames {
         "primary", "scheduler", "system", "true",
     ])
 
-    /// The prefix of a name that is not anonymized, because a planning rule depends on the prefix.
+    /// Returns the prefix of the name that anonymization must keep, such as `rook-ceph-`. Evenkeel's planner recognizes
+    /// certain objects by such prefixes. Empty if the name has no such prefix.
     static func keptPrefix(of name: String) -> Substring {
         keptPrefixes.first(where: name.hasPrefix).map { name.prefix($0.count) } ?? name.prefix(0)
     }
@@ -33,7 +34,8 @@ enum WellKnownNames {
         PersistentVolumeClaim.firmwareClaimPrefix,
     ]
 
-    /// The suffix of a label value that is not anonymized, because a planning rule depends on the suffix.
+    /// Returns the suffix of a label value that anonymization must keep, such as `-kafka` in a Strimzi label.
+    /// Evenkeel's planner recognizes certain pods by such suffixes. Empty if the value has no such suffix.
     static func keptSuffix(of value: String, labelled key: String) -> String {
         if key == VaultServer.label, VaultServer.programs[value] != nil { return value }
         return key == StrimziDrainCleaner.label ? StrimziDrainCleaner.suffix(of: value) : ""
@@ -47,9 +49,11 @@ enum WellKnownNames {
     ]
 }
 
-/// Generates aliases that sort in the same order as the words that they replace. The order relative to words that are
-/// not anonymized stays the same too.
+/// Generates the aliases for anonymization. The aliases sort in the same order as the words that they replace. They
+/// also keep their order relative to the words that are not anonymized.
 enum AnonymousNameGenerator {
+    /// Returns an alias for each word. The aliases sort in the same order as the words.
+    ///
     /// - Parameter words: the words to replace, sorted.
     static func aliases(of words: [String], width: Int) -> [String: String] {
         var aliases: [String: String] = [:]
@@ -63,9 +67,9 @@ enum AnonymousNameGenerator {
         return aliases
     }
 
-    /// The words that are not anonymized, in sorted order. Each word has the prefix for aliases that must sort after
-    /// this word and before the next one. For example, a word between `etcd` and `false` gets an alias that starts with
-    /// `eu`.
+    /// The words that anonymization keeps, in sorted order, each with a prefix for aliases. An alias with that prefix
+    /// sorts between this kept word and the next one. For example, a word between `etcd` and `false` gets an alias that
+    /// starts with `eu`.
     private static let aliasPrefixes: [(word: String, next: String)] = [
         ("", "aa"), ("apiserver", "b"), ("csi", "ct"), ("default", "df"), ("etcd", "eu"), ("false", "g"),
         ("kube", "kubec"), ("kubernetes", "l"), ("leader", "m"), ("master", "n"), ("openshift", "p"), ("primary", "q"),

@@ -11,6 +11,8 @@ struct PlanPreflight: Sendable {
     private let sudoPassword: String?
     private let asksNeeded: Bool
 
+    /// Creates the checks, without running them.
+    ///
     /// - Parameter asksNeeded: true to first run the playbook's `needed` script, which finds nodes that need no
     ///   maintenance. False if that script has already run.
     init(_ access: SSHAccessResolver, become: SSHSettings.PrivilegeEscalation, sudoPassword: String?, asksNeeded: Bool)
@@ -18,12 +20,12 @@ struct PlanPreflight: Sendable {
         (self.access, self.become, self.sudoPassword, self.asksNeeded) = (access, become, sudoPassword, asksNeeded)
     }
 
-    /// Runs the preflight checks on the selected nodes. Nodes that other problems keep out of the plan are checked too,
-    /// so that the user sees all problems at once.
+    /// Runs the preflight checks on the selected nodes. Also checks nodes that the plan leaves out because of other
+    /// problems, so that the user sees all problems at once.
     ///
     /// - Parameters:
-    ///   - draft: the plan as made without these checks. It determines which control plane node goes first.
-    ///   - playbook: if nil, only the login and sudo are checked.
+    ///   - draft: a preliminary plan, made without these checks. It shows which control-plane node is maintained first.
+    ///   - playbook: if nil, only the SSH login and sudo are checked.
     func check(_ draft: Plan, _ playbook: ChosenPlaybook?, in cluster: Cluster) async throws -> MachinePreflightFindings
     {
         var everything = draft
@@ -60,8 +62,8 @@ struct PlanPreflight: Sendable {
         return MachinePreflightFindings(results, of: work.playbook, in: cluster)
     }
 
-    /// Returns the nodes to check, as one wave for each version of the upgrade. Includes every selected node that may
-    /// be reachable, even if the draft plan leaves it out.
+    /// Returns the nodes on which to run the preflight checks, as one wave for each version of the upgrade. Includes
+    /// every selected node that may be reachable, even if the preliminary plan `draft` leaves the node out.
     private static func waves(of draft: Plan, in cluster: Cluster) -> [Wave] {
         let planned = draft.nodes
         let rank = Dictionary(uniqueKeysWithValues: zip(planned, 0...))
@@ -69,8 +71,9 @@ struct PlanPreflight: Sendable {
             UpgradePath(of: draft.request, in: cluster)?.hops.map { (Optional($0.version), $0.nodes) }
             ?? [(nil, cluster.nodes.filter(draft.request.includes).map(\.name))]
         return hops.enumerated().map { index, hop in
-            // Skip a NotReady node, unless the plan maintains it and returns it to service. Any other NotReady node is
-            // already blocked by a finding, or is being replaced because its machine is dead.
+            // Check every Ready node. Check a NotReady node only if the plan maintains it and returns it to service.
+            // Other NotReady nodes need no check: a finding already blocks them, or they are being replaced because
+            // their machine is dead.
             let nodes = hop.1.filter {
                 cluster.node($0)?.ready == true || rank[$0] != nil && draft.request.returnsNodes
             }

@@ -7,7 +7,8 @@ struct PlaybookRequirementCheck {
     private let request: PlanRequest
     private let nodes: [Node]
     private let distributionName: String
-    /// The cluster's distribution. Nil for plain Kubernetes without any sign of its installer.
+    /// The cluster's Kubernetes distribution, such as k3s. Nil if the cluster does not show which tool has installed
+    /// it.
     private let distribution: PlaybookRequirements.KubernetesDistributionName?
 
     init(_ request: PlanRequest, in cluster: Cluster) {
@@ -83,9 +84,9 @@ struct PlaybookRequirementCheck {
         purposes.isEmpty || purposes.contains(purpose) || purpose == .replace && purposes.contains(.maintenance)
     }
 
-    /// True if the playbook supports the cluster's distribution. kubeadm is the only supported distribution that the
-    /// Node objects may not reveal, so an unknown distribution counts as kubeadm. The preflight checks on the nodes
-    /// detect a wrong guess later.
+    /// True if the playbook supports the cluster's Kubernetes distribution. An unknown distribution is assumed to be
+    /// kubeadm, because the Node objects always reveal the other supported distributions. If this assumption is wrong,
+    /// the preflight checks on the nodes detect it later.
     private func allowsDistribution(_ distributions: [PlaybookRequirements.KubernetesDistributionName]) -> Bool {
         distributions.isEmpty || distributions.contains(distribution ?? .kubeadm)
     }

@@ -10,8 +10,8 @@ extension PreparedRun {
     ///
     /// - Parameter unreached: the nodes on which the SSH login or sudo failed.
     /// - Returns: the nodes that the run must skip, each with the reason.
-    /// - Throws: ``CommandError`` if a new run must not start: no node can be maintained, or an upgrade would stop
-    ///   halfway.
+    /// - Throws: ``CommandError`` if a new run must not start. That is the case if no node can be maintained, or if an
+    ///   upgrade would stop halfway.
     func preflight(
         through shell: SSHNodeShell,
         in cluster: Cluster,

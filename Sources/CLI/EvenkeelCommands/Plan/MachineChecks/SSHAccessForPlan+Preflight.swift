@@ -14,7 +14,7 @@ extension SSHAccessForPlan {
     ///   - waves: the plan's waves, which show the versions that each node is upgraded through.
     ///   - asksNeeded: if true, first runs the playbook's `needed` script, and skips the checks on a node that needs no
     ///     maintenance.
-    ///   - keepsUploads: see ``NodePreflightJob/keepsUploads``.
+    ///   - keepsUploads: see ``NodePreflightTask/keepsUploads``.
     /// - Returns: the results by node name.
     func preflight(
         of nodes: Set<String>,
@@ -45,8 +45,9 @@ extension SSHAccessForPlan {
         }
     }
 
-    /// Returns one set of script variables for each version that the node is upgraded through. The preflight checks run
-    /// once with each set, as an upgrade from the previous version.
+    /// Returns the environment variables for the preflight scripts: one set for each version that the node is upgraded
+    /// to. The scripts run once with each set. For example, an upgrade from 1.33 to 1.35 is checked as 1.33 to 1.34,
+    /// and then as 1.34 to 1.35.
     private static func rounds(of job: NodePlaybookTask, through versions: [Version]) -> [[String: String]] {
         if versions.isEmpty { return [job.variables] }
         return zip(versions, [nil] + versions.map(Optional.some)).map { job.variables(towards: $0, from: $1) }

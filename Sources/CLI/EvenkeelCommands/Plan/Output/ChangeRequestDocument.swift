@@ -18,6 +18,8 @@ struct ChangeRequestDocument {
     private let file: String
     private let language: ReportLanguage
 
+    /// Creates the change request for a plan.
+    ///
     /// - Parameter file: the path of the plan file. Nil if the plan is not saved.
     init(_ document: PlanDocument, file: String?, language: ReportLanguage = .en) {
         (plan, notes, self.file) = (document.plan, document.notes, file ?? "plan.json")

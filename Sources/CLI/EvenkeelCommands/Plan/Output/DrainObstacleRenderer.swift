@@ -17,6 +17,8 @@ struct DrainObstacleRenderer {
     /// The maximum number of detailed reasons, one for each affected object, to show under one group of findings.
     private static let maxReasons = 3
 
+    /// Creates the renderer for a plan's findings.
+    ///
     /// - Parameter terms: the words that the orchestrator uses for pods and PDBs, such as "task" in Swarm.
     init(_ findings: [Finding], _ terms: OrchestratorWording = OrchestratorWording()) {
         self.terms = terms
@@ -38,8 +40,9 @@ struct DrainObstacleRenderer {
         causes = all.sorted { $0.rank.lexicographicallyPrecedes($1.rank) }
     }
 
-    /// Maps each node to the indices of the finding groups that block it. If a node must wait for a blocked
-    /// control-plane node, the groups of that control-plane node count for it too.
+    /// Maps each node to the indices of the finding groups that block its maintenance. A node may also be blocked
+    /// because a control-plane node must be upgraded first. Such a node also gets the groups that block the
+    /// control-plane node.
     private static func reasons(in groups: [FindingGroup]) -> [String: Set<Int>] {
         var own: [String: Set<Int>] = [:]
         for (index, group) in groups.enumerated() {
@@ -58,13 +61,14 @@ struct DrainObstacleRenderer {
     /// A group of blocking findings, with the nodes that it blocks. `freed` lists the nodes that no other group blocks.
     private struct BlockingCause {
         var group: FindingGroup
-        /// The nodes that this cause blocks directly, and the nodes that cannot be upgraded before those nodes.
+        /// The nodes whose maintenance these findings block. Includes nodes that are blocked indirectly, because they
+        /// can only be upgraded after a blocked node.
         var blocked: Set<String>
         var freed: [String]
         var index: Int
 
-        /// The sort key: the cause whose removal unblocks the most nodes comes first. The cause "the control plane must
-        /// be upgraded first" comes last.
+        /// The key by which the causes of blocked nodes are sorted. The cause whose removal unblocks the most nodes
+        /// comes first. The cause "the control plane must be upgraded first" comes last.
         var rank: [Int] {
             [group.first.rule == .controlPlaneFirst ? 1 : 0, -freed.count, -blocked.count, index]
         }
@@ -90,16 +94,17 @@ struct DrainObstacleRenderer {
         return fix + TextWrapper.list(nodes, width: style.width, indent: start, maxLines: 1)
     }
 
-    /// Returns the text by which blocking findings are grouped. Each PDB forms its own group, to show how many nodes it
-    /// blocks. Findings about a node itself, or about no node, are grouped by their message.
+    /// Returns the key by which blocking findings are grouped for display. The findings about one PDB form one group,
+    /// to show how many nodes that PDB blocks. Findings about a node itself, or without any node, are grouped by their
+    /// message.
     private static func subject(of finding: Finding) -> LocalizableMessage {
         if Finding.Rule.machineRules.contains(finding.rule) { return finding.problem }
         if finding.budget != nil || Self.budgetRules.contains(finding.rule) { return "\(finding.name)" }
         return finding.node == nil || finding.name == finding.node ? finding.genericMessage : ""
     }
 
-    /// The rules about PDBs. Their findings may name no PDB object, because Evenkeel also applies a disruption limit to
-    /// workloads without a PDB.
+    /// The kinds of findings that are about a disruption limit. The limit is either a PDB, or the limit that Evenkeel
+    /// applies to workloads without a PDB. So such a finding does not always name a PDB.
     private static let budgetRules: Set<Finding.Rule> = [.impossibleBudget, .exhaustedBudget, .unhealthyPods]
 
     func lines(_ style: TextLayoutOptions) -> [String] {
@@ -142,7 +147,7 @@ struct DrainObstacleRenderer {
         }
         let isOne = cause.subjects.count == 1
         let nodes = blocked.sorted()
-        // Do not list a single node that the headline already names.
+        // If only one node is affected and the message already names that node, do not list the node again.
         let isMentioned = nodes.count == 1 && cause.first.problem.mentions(nodes[0])
         let names = isOne ? (isMentioned ? [] : nodes) : cause.subjectsWithNodes(namingEachNode: style.isVerbose)
         let maxLines = style.isVerbose ? nil : isOne ? 1 : Self.maxNameLines
@@ -178,8 +183,9 @@ struct DrainObstacleRenderer {
         return rest.isEmpty ? lines : lines + ["    others (--verbose says why):"] + list(rest, "        ")
     }
 
-    /// Renders an example of the `--waive` option, with which the user accepts a finding. If findings block the control
-    /// plane, an option is listed for each of them. Accepting only one would upgrade only a part of the control plane.
+    /// Renders an example of the `--waive` option, with which the user accepts a finding. If several findings block
+    /// control-plane nodes, renders one `--waive` option for each finding. If the user accepted only one of them, only
+    /// a part of the control plane would be upgraded.
     private func waiverHint(_ style: TextLayoutOptions) -> [String] {
         let waivable = causes.flatMap(\.group.findings).filter { $0.rule.isWaivable && $0.subject != nil }
         guard let first = waivable.first else { return [] }

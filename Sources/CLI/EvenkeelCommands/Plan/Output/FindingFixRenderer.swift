@@ -13,8 +13,8 @@ struct FindingFixRenderer {
         command = fix.command.flatMap { text.hasSuffix($0) ? $0 : nil }
     }
 
-    /// Returns the advice on one line, behind the first of `prefixes` with which the line fits the terminal. Longer
-    /// advice is wrapped, never truncated.
+    /// Returns the advice for a finding, on one line if possible. The line begins with one of `prefixes`: the first one
+    /// that is short enough for the terminal. Longer advice is wrapped, never truncated.
     ///
     /// - Parameter mayOmitWords: true if the advice may be shortened to its shell command, because the command is safe
     ///   without the explanation.

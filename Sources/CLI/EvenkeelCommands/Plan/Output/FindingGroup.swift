@@ -84,13 +84,13 @@ struct FindingGroup {
         if usesFirstMessage {
             return "\(first.problem); the same is true for \(others, "other node")"
         }
-        // If the headline counts pods, the number of subjects can be too low. One subject may be a whole workload with
-        // several pods, because waivers name workloads.
+        // If the headline states a number of pods, count the pods, and not only the objects that the findings name. One
+        // finding may name a whole workload with several pods, because users accept findings by workload name.
         return commonHeadline.text(commonHeadline.countsPods ? max(count, podCount) : count, in: terms)
     }
 
-    /// True for version findings, which are too varied for a common headline. The first finding's message is used
-    /// instead.
+    /// True if the group's headline is simply the message of its first finding. This applies to findings about
+    /// Kubernetes versions, which differ too much to share a general headline.
     var usesFirstMessage: Bool {
         first.rule == .versionSkew || first.rule == .versionNote && first.severity == .warning
     }
@@ -109,8 +109,8 @@ struct FindingGroup {
         Self.all(findings) { GroupingKey(rule: $0.rule, severity: $0.severity, subject: $0.reason) }
     }
 
-    /// True if a separate reason must be listed for each affected object, because the shared headline does not explain
-    /// the problem and its solution.
+    /// True if the output must list a separate reason for each affected object. This is needed when the group's
+    /// headline alone does not explain the problem and its solution.
     var hasReasons: Bool {
         subjects.count > 1 && !usesFirstMessage && !FindingHeadline.selfExplanatoryRules.contains(first.rule)
     }
@@ -123,28 +123,29 @@ struct FindingGroup {
 }
 
 extension Finding {
-    /// The name of the object that the finding is about: the object that the user would scale, inspect, or name in a
-    /// waiver.
+    /// The name of the object that the finding is about. The user would scale or inspect this object, or name it with
+    /// `--waive` to accept the finding.
     var name: String {
-        // For a finding about a change in a Kubernetes release (`fact`), `subject` may name that change, for use in a
-        // waiver. Show the affected node instead.
+        // If `fact` is set, the finding is about a change in a Kubernetes release. Its `subject` may then be the name
+        // of that change, and not of a cluster object. So return the name of the affected node instead.
         if fact != nil, let node { return node }
         return subject ?? workload.map { "\($0.namespace)/\($0.name)" } ?? budget.map { "\($0)" } ?? pod.map { "\($0)" }
             ?? node
             ?? message
     }
 
-    /// The pod's name, if the message mentions it.
+    /// The name of the finding's pod. Nil unless the finding's message mentions that pod.
     fileprivate var mentionedPod: String? {
         guard let pod = pod.map({ "\($0)" }), problem.mentions(pod) else { return nil }
         return pod
     }
 
-    /// The message with the node's name replaced by `NODE`, so that it is equal for all affected nodes.
+    /// The finding's message, with the node's name replaced by `NODE`. Findings with the same problem on different
+    /// nodes then have the same text.
     var genericMessage: LocalizableMessage { node.map { problem.replacing($0, with: "NODE") } ?? problem }
     var genericFix: LocalizableMessage { node.map { advice.replacing($0, with: "NODE") } ?? advice }
 
-    /// The message without the names of its node and pod.
+    /// The finding's message, with the names of its node and its pod replaced by a placeholder.
     fileprivate var reason: LocalizableMessage {
         pod.map { genericMessage.replacing("\($0)", with: "NODE") } ?? genericMessage
     }

@@ -27,8 +27,9 @@ extension FindingGroup {
     /// group have the same message.
     var isAboutMachines: Bool { Finding.Rule.machineRules.contains(first.rule) }
 
-    /// The rule's name and, for a check on a node's machine, the code of that check: `machine-check dpkg-interrupted`.
-    /// The user needs both to accept the finding with a waiver.
+    /// The label of the findings in the output, such as `machine-check dpkg-interrupted`. It has the name of the
+    /// findings' rule and, for a check on a node's machine, the code of that check. The user needs both parts to accept
+    /// the finding with `--waive`.
     var tag: String {
         [first.rule.rawValue, isAboutMachines ? first.subject : nil].compactMap(\.self).joined(separator: " ")
     }

@@ -5,8 +5,9 @@ import Planning
 enum NextCommandHint {
     /// Suggests running the plan, which was saved to this file.
     case run(file: String, options: [String])
-    /// Suggests planning again and saving the plan, because it was not saved. `arguments` created the plan. They are
-    /// nil if the command cannot be repeated, because it read standard input.
+    /// Suggests planning again and saving the plan to a file, because this plan was not saved. `arguments` are the
+    /// command-line arguments that created the plan. They are nil if the command read standard input, and so cannot be
+    /// repeated.
     case save(arguments: [String]?)
 
     func lines(_ plan: Plan, _ notes: PlanNotes, _ style: TextLayoutOptions) -> [String] {
@@ -67,12 +68,12 @@ enum NextCommandHint {
 }
 
 extension Plan {
-    /// True if the plan has no playbook, although it is a plan to maintain nodes and not to remove them. Such a plan
-    /// cannot run.
+    /// True if the plan needs a playbook but has none, so that it cannot be executed. Every plan that returns its nodes
+    /// to service needs a playbook.
     fileprivate var lacksPlaybook: Bool { playbook == nil && request.returnsNodes }
 
-    /// In a plan that replaces or removes nodes: the first node that is NotReady. Its pods are removed only if the user
-    /// declares the node's machine powered off.
+    /// The first NotReady node in a plan that replaces or removes nodes. Evenkeel removes the pods of such a node only
+    /// if the user declares that its machine is powered off.
     fileprivate var notReadyNode: String? {
         request.returnsNodes ? nil : findings.first { $0.rule == .nodeNotReady }?.node
     }

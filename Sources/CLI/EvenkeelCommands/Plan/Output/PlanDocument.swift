@@ -32,7 +32,8 @@ struct PlanDocument: Encodable {
 }
 
 extension PlanDocument {
-    /// Encodes the document, but with an empty list of pod moves in each wave.
+    /// Encodes the plan file without the pod moves (which pod goes from which node to which). Each wave gets an empty
+    /// list of moves.
     private struct DocumentWithoutMoves: Encodable {
         var document: PlanDocument
 
@@ -44,8 +45,8 @@ extension PlanDocument {
 
     /// The document as JSON, exactly as ``Console/json(_:)`` would write it.
     ///
-    /// A big plan has a hundred thousand pod moves, and `JSONEncoder` is too slow for them. So the document is encoded
-    /// without the moves, which are then inserted as text.
+    /// A big plan lists a hundred thousand pod moves from one node to another, and `JSONEncoder` is too slow for so
+    /// many. So the document is encoded without the moves, which are then inserted as text.
     var text: String {
         get throws {
             let lines = try Console.json(DocumentWithoutMoves(document: self)).utf8
@@ -53,8 +54,8 @@ extension PlanDocument {
             // Find the lines with the `moves` key. Matching whole lines is safe, because a JSON string cannot contain a
             // raw line break.
             let movesLineIndices = lines.indices.filter { lines[$0].elementsEqual("      \"moves\" : [".utf8) }
-            // The moves are written without JSON escaping, which is correct only if no name needs escaping. Kubernetes
-            // names never do.
+            // Check that no pod or node name needs JSON escaping, because the pod moves are written as plain text.
+            // Valid Kubernetes names never need escaping.
             let arePlain = plan.waves.lazy.flatMap(\.moves).allSatisfy { move in
                 move.pod.namespace.needsNoJSONEscaping && move.pod.name.needsNoJSONEscaping
                     && move.from.needsNoJSONEscaping && move.to.needsNoJSONEscaping
@@ -74,10 +75,11 @@ extension PlanDocument {
         }
     }
 
-    /// The approximate size of one encoded move, in bytes.
+    /// The approximate size of the JSON text for one pod move (a pod with its old and new node), in bytes.
     private static let lengthOfMove = 160
 
-    /// Appends the moves piece by piece, because interpolation would allocate a dozen strings for each move.
+    /// Appends the JSON text of the pod moves to `text`. The text is appended in small pieces, because string
+    /// interpolation would allocate a dozen strings for each move.
     private static func add(_ moves: [PlannedPodMove], to text: inout String) {
         for (index, move) in moves.enumerated() {
             text += "        {\n          \"from\" : \""
@@ -98,7 +100,7 @@ extension String {
         func isPlain(_ byte: UInt8) -> Bool {
             byte >= 0x20 && byte < 0x7F && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "\\")
         }
-        // A loop without an early exit can be vectorized.
+        // For speed, check all bytes without stopping at the first bad one. The compiler can vectorize such a loop.
         let isPlainAtOnce = utf8.withContiguousStorageIfAvailable { $0.reduce(true) { $0 && isPlain($1) } }
         return isPlainAtOnce ?? utf8.allSatisfy(isPlain)
     }
@@ -109,18 +111,21 @@ struct PlanNotes: Codable {
     /// How much of its error budget each service level objective (SLO) is expected to use during the run. Nil if there
     /// are no objectives.
     var objectives: [ErrorBudgetForecast]?
-    /// The maintenance windows that the waves need if the run starts at once. Nil if maintenance is always allowed.
+    /// The maintenance windows in which the plan's waves would be executed, if the run started right after planning.
+    /// Nil if maintenance is allowed at any time.
     var windows: [PlannedMaintenanceWindow]?
     /// The metadata that the replacement node gets from the old node, such as `label pool=gpu`.
     var inherited: [String]?
-    /// The expected result of rebalancing after the last wave. Nil if there is no rebalancing.
+    /// The expected result of rebalancing, which spreads pods over the nodes again after the last wave. Nil if the plan
+    /// has no rebalancing.
     var rebalance: RebalanceSummary?
     /// The words that Swarm or ECS use instead of "pod" and "PDB", for messages. Nil for Kubernetes.
     var terms: OrchestratorWording?
-    /// The command-line options that `evenkeel run` needs to reach the same cluster as the planning did. They are
+    /// The command-line options that `evenkeel run` needs to reach the cluster for which the plan was made. They are
     /// stored as the user typed them.
     var runOptions: [String]?
-    /// Whether the nodes' machines were checked over SSH during planning. Nil in plans of earlier releases.
+    /// Whether the nodes' machines were checked over SSH during planning. Nil in plans that older Evenkeel releases
+    /// have written.
     var machinesChecked: Bool?
     /// The files and images that the playbook needs, as reported by the nodes.
     var requiredFiles: [RequiredPlaybookArtifact]?
@@ -151,10 +156,12 @@ struct PlannedMaintenanceWindow: Codable {
 }
 
 extension PlanNotes {
+    /// Creates the notes for a plan.
+    ///
     /// - Parameters:
-    ///   - estimates: the durations used to assign waves to windows.
+    ///   - estimates: the expected durations, used to assign the waves to maintenance windows.
     ///   - measured: the durations that earlier runs measured.
-    ///   - runOptions: the command-line options, as the user typed them.
+    ///   - runOptions: the command-line options that `evenkeel run` needs, as the user typed them.
     init(
         on plan: Plan,
         _ settings: Settings,

@@ -8,7 +8,8 @@ struct PlanSummaryRenderer {
     private let terms: OrchestratorWording
     private let planned: Int
     private let blocked: Int
-    /// True if the waves were edited after planning, so that the planner's validation no longer holds.
+    /// True if the plan's waves were edited after planning. The planner's safety checks then no longer apply to the
+    /// plan.
     private let isChanged: Bool
     private let areMachinesChecked: Bool
 
@@ -20,7 +21,8 @@ struct PlanSummaryRenderer {
         blocked = Set(plan.obstacles.filter { $0.rule != .missingNode }.compactMap(\.node)).subtracting(nodes).count
     }
 
-    /// Renders in one line whether the plan can be executed, to repeat this at the end of a long output.
+    /// Renders one line that says whether the plan can be executed. The line is printed at the end of a long output, as
+    /// a reminder.
     func line(_ style: TextLayoutOptions) -> String {
         let (word, textStyle) = verdict
         return textStyle.apply(to: word, color: style.usesColor)
@@ -50,7 +52,8 @@ struct PlanSummaryRenderer {
         plan.findings.contains { $0.rule == .missingKind && $0.subject == Cluster.ObjectKind.pods.rawValue }
     }
 
-    /// True if a check could not be made, and the user has not accepted the missing check with a waiver.
+    /// True if Evenkeel could not make one of its checks, and the user has not accepted that with `--waive` or in the
+    /// settings.
     private var hasIncompleteChecks: Bool {
         plan.findings.contains {
             $0.rule == .notChecked && $0.severity != .note || $0.rule == .machineUnknown && !$0.isWaived
@@ -96,11 +99,12 @@ struct PlanSummaryRenderer {
             "\(everyNode(isFirst: true)) can be \(actionText).\(plan.totals.evictions > 0 && overridden.isEmpty ? budgetGuarantee : LocalizableMessage())"
     }
 
-    /// The sentence that promises that no disruption limit is broken. Kubernetes has PDBs, and other orchestrators have
-    /// a limit per service.
+    /// The sentence which tells the user that the plan violates no PDB. For Swarm and ECS, which have no PDBs, the
+    /// sentence speaks of each service's limit on unavailable replicas.
     private var budgetGuarantee: LocalizableMessage {
-        // Detect Swarm and ECS services by the prefix of each budget's name. Parsing each name is too slow for a big
-        // plan.
+        // Find out whether the plan's disruption limits belong to Swarm or ECS services. The name of such a limit
+        // begins with the kind of the service. Compare only that prefix, because parsing each name is too slow for a
+        // big plan.
         let kinds = [WorkloadID.serviceKind, WorkloadID.globalServiceKind].map { "\($0) " }
         let limited = plan.waves.lazy.flatMap(\.budgets)
         let hasServices =
@@ -111,7 +115,9 @@ struct PlanSummaryRenderer {
 
     private var verb: LocalizableMessage { blocked == 1 ? "is" : "are" }
 
-    /// - Parameter isFirst: true if the text begins a sentence.
+    /// Returns a phrase for all nodes of the plan, such as `all 5 selected nodes`, or the name of the only node.
+    ///
+    /// - Parameter isFirst: true if the phrase begins a sentence, and so needs a capital letter.
     private func everyNode(isFirst: Bool) -> LocalizableMessage {
         if planned == 1 { return "\(plan.nodes[0])" }
         let request = plan.request
@@ -140,7 +146,7 @@ struct PlanSummaryRenderer {
             : blocked == 0 ? "Nothing can be planned." : "None of the \(blocked) nodes can be \(actionText) now."
     }
 
-    /// The findings about PDBs that the run may violate, because the user has accepted that with a waiver.
+    /// The findings about PDBs that the user has allowed the run to violate, by accepting these findings.
     private var overridden: [Finding] {
         let rules: Set<Finding.Rule> = [
             .impossibleBudget, .exhaustedBudget, .twoBudgets, .unhealthyPods, .uncountedBudget,
@@ -167,7 +173,7 @@ struct PlanSummaryRenderer {
 }
 
 extension TimeEstimate {
-    /// The range as text, such as `2 min to 10 min`.
+    /// The range of the estimated duration as text, such as `2 min to 10 min`.
     var text: String {
         let (least, largestWaveSize) = (DurationFormatter.text(.seconds(low)), DurationFormatter.text(.seconds(high)))
         return least == largestWaveSize ? least : "\(least) to \(largestWaveSize)"

@@ -12,9 +12,11 @@ struct PlanTextRenderer {
     private let listsMoves: Bool
     private let assumptions: String?
 
+    /// Creates the renderer for a plan.
+    ///
     /// - Parameters:
-    ///   - listsMoves: whether to list the target node of each pod.
-    ///   - assumptions: the basis of the time estimate. Nil if it is no longer known.
+    ///   - listsMoves: whether to list the node to which each evicted pod moves.
+    ///   - assumptions: a text that says what the plan's time estimate is based on. Nil if that is no longer known.
     init(
         plan: Plan,
         notes: PlanNotes,
@@ -48,8 +50,8 @@ struct PlanTextRenderer {
         return parts.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
     }
 
-    /// Lists the waivers (findings that the user has accepted) that apply to this plan. Unused waivers are left out,
-    /// because they are already shown as findings.
+    /// Lists the waivers (the user's acceptances of findings) that this plan uses. A waiver that matches no finding is
+    /// not listed here, because a separate finding already reports it.
     private var waivers: [String] {
         let idle = Set(plan.findings.filter { $0.rule == .expiredWaiver }.compactMap(\.subject))
         let texts = plan.policy.waivers.map(\.text).filter { !idle.contains($0) }
@@ -99,7 +101,7 @@ struct PlanTextRenderer {
         return lines
     }
 
-    /// Shows the plan's expected use of the error budgets.
+    /// The output lines that show how much of each SLO's error budget the run is expected to use.
     private var objectives: [String] {
         guard let objectives = notes.objectives, !plan.waves.isEmpty else { return [] }
         let table = ErrorBudgetForecast.table(objectives).render(width: style.width, color: style.usesColor)
@@ -123,8 +125,8 @@ struct PlanTextRenderer {
         }
     }
 
-    /// With `--verbose`, compares the plan's numbers of waves, eviction rounds and evictions with the theoretical
-    /// minimum. Also shows the durations on which the time estimate is based.
+    /// The extra lines for `--verbose`. They compare the plan's numbers of waves, rounds of evictions and evictions
+    /// with the theoretical minimum. They also show the durations on which the time estimate is based.
     private var boundsAndAssumptions: [String] {
         if !style.isVerbose || plan.waves.isEmpty { return [] }
         let (totals, bounds) = (plan.totals, plan.bounds)

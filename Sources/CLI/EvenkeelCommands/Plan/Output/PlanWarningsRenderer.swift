@@ -20,13 +20,15 @@ struct PlanWarningsRenderer {
     private static let maxDetailedFindings = 2
     /// The maximum number of lines that list the affected objects of a shortened group of findings.
     private static let maxNameLines = 2
-    /// Replaces `maxNameLines` for the list of workloads that are completely down during their node's maintenance. The
-    /// limit is higher, because users must be able to find their own workload in that list.
+    /// The maximum number of lines that list the workloads which are completely down during their node's maintenance.
+    /// This limit is higher than `maxNameLines`, because users must be able to find their own workload in the list.
     private static let maxOutageLines = 20
-    /// The advice that is shown for a group in which each pod needs a different solution.
+    /// The advice that is shown for a group of findings if each affected pod needs a different solution.
     private static let individualFixesHint: LocalizableMessage =
         "nothing, if that is acceptable; otherwise see with --verbose what each of them lacks"
 
+    /// Selects the warnings and notes to show, and groups them.
+    ///
     /// - Parameters:
     ///   - planned: the plan's waves, to show when each pod is evicted.
     ///   - isVerbose: whether purely informational notes are shown too.
@@ -40,7 +42,8 @@ struct PlanWarningsRenderer {
         self.terms = terms
         let down = Set(findings.filter { $0.outage != nil }.compactMap(\.workload))
         let findings = findings.filter { finding in
-            // Omit the single-replica finding if a longer outage of the same workload is shown.
+            // Do not warn that a workload has a single replica if another finding already reports a longer outage of
+            // that workload.
             if finding.rule == .singleReplica, let id = finding.workload, down.contains(id) { return false }
             return switch finding.severity {
             case .obstacle: false
@@ -54,7 +57,8 @@ struct PlanWarningsRenderer {
             let rule = finding.isWaitingForNode ? .pinnedPod : finding.rule
             let subject: LocalizableMessage =
                 finding.outage != nil ? "outage" : finding.leavesData ? "data" : finding.ungroupedMessage
-            // Each note about versions has its own advice, so each forms its own group.
+            // Do not merge findings about Kubernetes versions into one group, because each has its own advice. So make
+            // the advice part of the grouping key.
             let fix = rule == .versionNote ? finding.advice : ""
             return FindingGroup.GroupingKey(rule: rule, severity: finding.severity, fix: fix, subject: subject)
         }
@@ -139,7 +143,8 @@ struct PlanWarningsRenderer {
         return remarks.isEmpty ? "" : " (\(remarks.joined(separator: ", ")))"
     }
 
-    /// Returns the group's headline with the rule names that `docs/findings.md` explains.
+    /// Returns the headline of a group of findings, with the names of the findings' rules. The user can look these
+    /// names up in `docs/findings.md`.
     private func headline(of group: FindingGroup, _ style: TextLayoutOptions) -> String {
         let rules = Set(group.findings.map(\.rule.rawValue)).sorted()
         return "\(style.localize(group.headline(in: terms))) [\(rules.joined(separator: ", "))]"
@@ -147,8 +152,8 @@ struct PlanWarningsRenderer {
 
     private func folded(_ group: FindingGroup, _ style: TextLayoutOptions) -> [String] {
         let maxLines = group.first.outage == nil ? Self.maxNameLines : Self.maxOutageLines
-        // If the user has accepted these findings with a waiver, print the first finding in full, to show what was
-        // accepted.
+        // If the user has accepted these findings (with `--waive` or in the settings), print the first finding in full.
+        // This shows what was accepted.
         let isWaived = group.first.isWaived
         let shown = isWaived ? group.others.timedSubjects(style) : group.timedSubjects(style)
         let indent = isWaived ? "        \(style.localize("likewise")) " : "    "
@@ -174,7 +179,8 @@ struct PlanWarningsRenderer {
 }
 
 extension Finding {
-    /// The finding's message if it cannot share a headline with other findings, otherwise empty.
+    /// A part of the key by which findings are grouped. For a finding that cannot share a headline with different
+    /// findings, this is its message. Empty for all other findings.
     fileprivate var ungroupedMessage: LocalizableMessage {
         [.inconsistentObject, .notChecked].contains(rule) || Rule.machineRules.contains(rule) ? problem : ""
     }

@@ -6,8 +6,10 @@ struct PlaybookListing: Sendable {
     private let playbook: EmbeddedPlaybook
     private let hasFunctions: Bool
 
-    /// - Parameter hasFunctions: if false, the files of shell functions that the playbook includes are listed only by
-    ///   name, because they are long.
+    /// Creates the listing of a playbook.
+    ///
+    /// - Parameter hasFunctions: whether to show the content of the shell function files that the playbook includes. If
+    ///   false, only their names are listed, because the files are long.
     init(_ playbook: EmbeddedPlaybook, hasFunctions: Bool = true) {
         (self.playbook, self.hasFunctions) = (playbook, hasFunctions)
     }

@@ -5,9 +5,9 @@ struct RequiredPlaybookArtifact: Codable, Hashable, Comparable, Sendable {
     /// `file` or `image`.
     let kind: String
     let name: String
-    /// The target version of the upgrade that needs this file or image.
+    /// The Kubernetes version that this file or image is needed for, in an upgrade.
     let version: String?
-    /// The value of the node label `kubernetes.io/arch`.
+    /// The CPU architecture of the nodes that need this file or image, from their label `kubernetes.io/arch`.
     let architecture: String?
     /// The number of nodes that need the file.
     private(set) var nodes = 0

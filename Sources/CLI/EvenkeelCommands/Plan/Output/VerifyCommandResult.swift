@@ -20,13 +20,15 @@ struct VerifyCommandResult: Encodable {
     private let totals: PlanTotals
     private let name: String
 
+    /// Creates the result from the violations that were found in the plan.
+    ///
     /// - Parameter name: the name of the plan file.
     init(_ violations: [PlanViolation], of plan: Plan, named name: String) {
         (self.violations, self.name, totals, holds) = (violations, name, plan.totals, violations.isEmpty)
         brokenClaims = violations.map { ViolationEntry(wave: $0.waveNumber, message: $0.text) }
     }
 
-    /// Renders one line, or with `isVerbose` one line for each violation.
+    /// Renders the result in one line. With `isVerbose`, renders one line for each violation.
     func text(isVerbose: Bool) -> String {
         guard let first = violations.first else {
             let (waves, nodes) = (totals.waves.counted("wave"), totals.nodes.counted("node"))

@@ -6,10 +6,12 @@ import Reporting
 /// evictions.
 struct WaveMovesRenderer {
     private let wave: Wave
-    /// The pods that no controller recreates. The user has accepted their loss with a waiver.
+    /// The evicted pods that no controller recreates. The user has explicitly accepted that these pods are lost.
     private let lost: Set<PodID>
     private let terms: OrchestratorWording
 
+    /// Creates the renderer for one wave.
+    ///
     /// - Parameter terms: the words that the orchestrator uses for pods and PDBs, such as "task" in Swarm.
     init(_ wave: Wave, of plan: Plan, _ terms: OrchestratorWording) {
         (self.wave, self.terms) = (wave, terms)

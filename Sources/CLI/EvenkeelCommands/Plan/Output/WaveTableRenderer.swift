@@ -12,6 +12,8 @@ struct WaveTableRenderer {
     private static let maxRows = 16
     private static let (first, last) = (7, 4)
 
+    /// Creates the table for a plan's waves.
+    ///
     /// - Parameter terms: the words that the orchestrator uses for pods and PDBs, such as "task" in Swarm.
     init(_ plan: Plan, _ terms: OrchestratorWording, _ style: TextLayoutOptions) {
         self.plan = plan
@@ -49,8 +51,8 @@ struct WaveTableRenderer {
         return table.render(width: style.width, color: style.usesColor).split(separator: "\n").map(String.init)
     }
 
-    /// The waves of each table row. Consecutive waves share a row if each has one node and no evictions, and the table
-    /// gives the same explanation for them.
+    /// The plan's waves, grouped into table rows. Usually each wave has its own row. Consecutive waves share a row if
+    /// each has one node, no evictions, and the same explanation text.
     private var waveGroups: [[Wave]] {
         var runs: [[Wave]] = []
         for wave in plan.waves {

@@ -5,8 +5,8 @@ import Foundation
 import Rollout
 import Support
 
-/// Sends the events of a run to the configured hooks, without ever blocking the run. Messages that cannot be delivered
-/// in time are dropped and reported.
+/// Sends the events of a run to the hooks (webhooks or commands) from the settings, without ever blocking the run.
+/// Messages that cannot be delivered in time are dropped and reported.
 struct HookRunner: Sendable {
     struct Message: Encodable, Sendable {
         var event: String
@@ -17,7 +17,7 @@ struct HookRunner: Sendable {
         var wave: Int?
         var node: String?
         var reason: String?
-        /// The number of finished nodes. Only set when the run has ended or halted.
+        /// The number of nodes whose maintenance is finished. Only set when the run has ended or halted.
         var nodesDone: Int?
         var nodesTotal: Int?
         /// The total downtime of all workloads during the run so far, in seconds.
@@ -61,8 +61,8 @@ struct HookRunner: Sendable {
         var next: String?
     }
 
-    /// How long the remaining messages may take to be delivered after the run has ended. This is long enough for a
-    /// receiver that hangs for a minute.
+    /// After the run has ended, Evenkeel keeps delivering queued messages to the hooks for at most this long. This is
+    /// long enough for a receiver that hangs for a minute.
     private static let finalDeliveryTimeout: Duration = .seconds(120)
 
     private let run: RunRecord
@@ -70,14 +70,18 @@ struct HookRunner: Sendable {
     private let time: any WallClock
     private let waitForStop: (@Sendable () async -> Void)?
     private let note: @Sendable (String) -> Void
-    /// One message queue for each hook, so that a hanging receiver does not block the others.
+    /// One message queue for each hook (a webhook or a command), so that a hanging hook does not block the others.
+    /// `moments` are the events that the hook subscribes to.
     private let outboxes: [(moments: Set<HookSettings.Trigger>, box: MessageOutbox<Message>)]
 
+    /// Creates the sender of one run's notifications.
+    ///
     /// - Parameters:
-    ///   - waves: the waves of the plan.
+    ///   - waves: tracks which waves of the plan have started and ended.
     ///   - authorities: a file with CA certificates that are trusted for webhooks, in addition to the system's.
-    ///   - ending: returns the result when the run has ended or halted; nil if it is unknown.
-    ///   - waitForStop: called after the run, and returns when the user no longer wants to wait for the last messages.
+    ///   - ending: returns the run's result when the run has ended or halted; nil if the result is unknown.
+    ///   - waitForStop: called after the run. It returns when the user no longer wants to wait for the last messages to
+    ///     be delivered.
     init(
         _ hooks: [HookSettings],
         run: RunRecord,
@@ -127,7 +131,8 @@ struct HookRunner: Sendable {
         for (moments, box) in outboxes where moments.contains(moment) { box.put(message) }
     }
 
-    /// Delivers messages while `body` runs, and the remaining ones for a limited time afterwards.
+    /// Runs `body`, and meanwhile delivers the queued messages to the hooks. When `body` has ended, keeps delivering
+    /// the remaining messages for a limited time.
     func during<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
         if outboxes.isEmpty { return try await body() }
         defer { for (_, box) in outboxes { reportUndelivered(box.undelivered) } }
@@ -149,7 +154,8 @@ struct HookRunner: Sendable {
 }
 
 extension HookRunner.Message {
-    /// True if the run has finished or was aborted, and false if it has halted. Nil for any other message.
+    /// True if this message reports that the run has finished or was aborted. False if it reports that the run has
+    /// halted. Nil for any other message.
     fileprivate var endsRun: Bool? {
         switch HookSettings.Trigger(rawValue: event) {
         case .halted: false
@@ -160,7 +166,8 @@ extension HookRunner.Message {
 }
 
 extension RunEvent {
-    /// The hook trigger that corresponds to this run event. Nil if hooks are not notified of the event.
+    /// The event name to which hooks (webhooks or commands) subscribe in the settings to receive this run event. Nil if
+    /// hooks are never notified of the event.
     fileprivate var hookEvent: HookSettings.Trigger? {
         switch self {
         case .sessionStarted: .started

@@ -11,7 +11,8 @@ struct HookSender: Sendable {
     let authorities: String?
     let note: @Sendable (String) -> Void
 
-    /// - Returns: true if the hook has accepted the message.
+    /// Sends the message to the hook (a webhook or a command), and retries after a failure. Returns true if the hook
+    /// has accepted the message.
     @discardableResult
     func deliver(_ message: HookRunner.Message, to hook: HookSettings) async -> Bool {
         let body: any Encodable = hook.body?.filled(with: message.values) ?? message

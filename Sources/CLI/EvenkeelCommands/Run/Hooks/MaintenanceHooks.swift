@@ -4,12 +4,14 @@ import Support
 
 /// Delivers the notifications of unattended maintenance to the hooks from the settings.
 struct MaintenanceHooks: Sendable {
-    /// The hooks, each with a key that identifies it in stored notifications. The key is a hash, because a webhook's
-    /// URL is often a secret and must not be stored.
+    /// The hooks (webhooks or commands) from the settings. Each has a key, by which a stored notification refers to the
+    /// hook. The key is a hash, because a webhook's URL is often a secret and must not be stored.
     private let hooks: [(key: String, settings: HookSettings)]
     private let cluster: String
     private let delivery: HookSender
 
+    /// Creates the sender for the hooks (webhooks or commands) in the settings.
+    ///
     /// - Parameter note: prints a message to the terminal or the log.
     init(
         _ settings: Settings,
@@ -30,7 +32,8 @@ struct MaintenanceHooks: Sendable {
         hooks.filter { $0.settings.triggers.contains { $0.rawValue == event } }.map(\.key)
     }
 
-    /// - Returns: true if the hook has accepted the notification.
+    /// Sends the notification to the hook (a webhook or a command) with this key. Returns true if the hook has accepted
+    /// the notification.
     func deliver(_ notice: PendingHookNotification, to key: String) async -> Bool {
         guard let hook = hooks.first(where: { $0.key == key }) else { return false }
         var message = HookRunner.Message(
@@ -48,7 +51,8 @@ struct MaintenanceHooks: Sendable {
 }
 
 extension HookSettings.Target {
-    /// Stored notices have the digest of this text, so it must never change.
+    /// A text that identifies the hook by its URL or command. Never change its format: stored notifications refer to
+    /// their hook by a hash of this text.
     fileprivate var identity: String {
         switch self {
         case .webhook(let url): "webhook(\(url.debugDescription))"

@@ -7,7 +7,8 @@ struct EvictionErrorDeduplicator: Sendable {
 
     init() {}
 
-    /// True if the event is a refusal with the same reason as the pod's previous one.
+    /// True if the event reports a refused eviction, and the previous eviction of the same pod was refused for the same
+    /// reason.
     mutating func repeats(_ event: RunEvent) -> Bool {
         guard case .evictionRefused(_, _, let uid, let reason, _) = event else { return false }
         return last.updateValue(reason, forKey: uid) == reason

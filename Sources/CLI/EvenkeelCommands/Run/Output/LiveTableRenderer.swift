@@ -1,15 +1,16 @@
 import Reporting
 
-/// Draws permanent log lines on a terminal, and below them a table that each frame replaces.
+/// Draws log lines on a terminal, and below them a table. The log lines stay, and the table is replaced at each redraw.
 ///
-/// Between frames, the cursor is at the start of the line below the table and no terminal mode is active. So the
-/// terminal stays usable if the program dies.
+/// After each redraw, the cursor is at the start of the line below the table, and no special terminal mode is active.
+/// So the terminal stays usable if the program dies.
 struct LiveTableRenderer: Hashable, Sendable {
     private var drawn: [String] = []
 
     init() {}
 
-    /// Returns the text and escape sequences that turn the previous frame into this one.
+    /// Returns the text and escape sequences for one redraw. They erase the old table, and print the new log lines and
+    /// the new table.
     mutating func frame(history: [String], table: [String], in size: TerminalSize) -> String {
         let rows = drawn.reduce(0) { $0 + Self.rows(of: $1, columns: size.columns) }
         let erase = rows > 0 ? "\r\u{1B}[\(rows)A\u{1B}[J" : ""

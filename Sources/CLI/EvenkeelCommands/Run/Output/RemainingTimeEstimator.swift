@@ -7,15 +7,17 @@ struct RemainingTimeEstimator: Hashable, Sendable {
     private let estimate: TimeEstimate?
     var start: RunStatus.SessionStart?
 
+    /// Creates the estimator for one run.
+    ///
     /// - Parameters:
-    ///   - estimate: the estimate for the whole plan. Nil if there is none.
+    ///   - estimate: the estimated duration of the whole plan. Nil if there is none.
     ///   - start: the run's progress when the current process began to execute the run. Nil if no process is executing
     ///     the run.
     init(estimate: TimeEstimate?, start: RunStatus.SessionStart? = nil) {
         (self.estimate, self.start) = (estimate, start)
     }
 
-    /// The number of nodes that must be done before their speed is used for the estimate.
+    /// Once this many nodes are done, the remaining time is estimated from how long these nodes took.
     private static let minNodesDone = 3
 
     /// Returns a text such as `5 min to 40 min left`. Nil if there is no estimate or no node remains.

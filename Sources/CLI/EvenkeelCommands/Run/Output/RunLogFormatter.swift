@@ -13,7 +13,10 @@ struct RunLogFormatter {
     /// upgrade. Nil for other runs.
     private let kind: String?
 
-    /// - Parameter isVerbose: whether to also print each pod that is gone, and the output of each step.
+    /// Creates the formatter.
+    ///
+    /// - Parameter isVerbose: whether to also print a line for each pod that has left its node, and the output of each
+    ///   playbook step.
     init(
         isVerbose: Bool = false,
         scope: DetailLevel = .node,
@@ -25,11 +28,11 @@ struct RunLogFormatter {
 
     /// How detailed the log lines are. This depends on the number of nodes, and on whether a live table is shown.
     enum DetailLevel: Hashable, Sendable {
-        /// The drain of one node, with a line for each pod.
+        /// For the drain of a single node: the log has a line for each pod.
         case node
-        /// A run on many nodes, without lines for single pods.
+        /// For a run on many nodes: the log has no lines about single pods.
         case nodes
-        /// A run on many nodes, whose current state is shown in a live table below the lines.
+        /// For a run on many nodes, if a live table below the log lines shows the current state of the nodes.
         case nodesInTable
     }
 
@@ -195,8 +198,8 @@ struct RunLogFormatter {
 }
 
 extension [PlaybookStepResult] {
-    /// The names of the steps that did work, as `: fetch, check`. Each name appears only once, although an upgrade
-    /// repeats its preparation steps for every minor version.
+    /// The names of the playbook steps that were executed successfully, as a suffix for a log line: `: fetch, check`.
+    /// An upgrade repeats its preparation steps for every minor version, but each name is listed only once.
     fileprivate var namesOfDone: String {
         var seen: Set<String> = []
         let names = filter { $0.outcome == .done && seen.insert($0.name).inserted }.map(\.name)

@@ -27,9 +27,12 @@ actor RunProgressDisplay {
     private var refusals = EvictionErrorDeduplicator()
     private let items = AsyncStream<DisplayEvent>.makeStream()
 
+    /// Creates the progress display.
+    ///
     /// - Parameters:
     ///   - plan: the plan that is executed. Nil for the drain of one node, where every pod is shown.
-    ///   - terminal: returns the size of the terminal to draw on. If it is nil or returns nil, only lines are printed.
+    ///   - terminal: returns the size of the terminal for the live table. If this function is nil or returns nil, only
+    ///     log lines are printed.
     init(
         _ verbosity: Verbosity,
         of plan: Plan? = nil,

@@ -22,7 +22,8 @@ struct RunProgressTable: Hashable, Sendable {
             .left("NODE", mayShrink: true), .left("STATE", mayShrink: true), .right("PODS LEFT"), .right("FOR"),
             .left("WAITS FOR", mayShrink: true),
         ])
-        // Failed nodes get a row first, then the nodes in progress.
+        // The table may have no room for all nodes. So give rows to failed nodes first, and then to the nodes in
+        // progress.
         let nodes = status.nodes.enumerated()
             .sorted { (Self.rank($0.element), $0.offset) < (Self.rank($1.element), $1.offset) }.map(\.element)
         for node in nodes.prefix(maxRows) { table.add(cells(node, now)) }

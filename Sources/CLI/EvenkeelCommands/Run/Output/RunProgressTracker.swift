@@ -13,10 +13,10 @@ struct RunProgressTracker: Hashable, Sendable {
     }
 
     private var currentWait: ActiveWait?
-    /// A key that identifies what the whole run waits for. While the key stays the same, the waiting time keeps
-    /// counting, even if the reason text changes.
+    /// Identifies the thing that the whole run is waiting for. While this value stays the same, the displayed waiting
+    /// time keeps growing, even if the text of the reason changes.
     private var awaitedObject = ""
-    /// The highest number of remaining pods that was seen on each node.
+    /// For each node: the highest number of pods that were still to be evicted from it.
     private(set) var maxPodsByNode: [String: Int] = [:]
     /// When each node was cordoned.
     private var cordoned: [String: Instant] = [:]
@@ -40,7 +40,8 @@ struct RunProgressTracker: Hashable, Sendable {
     }
 
     mutating func record(_ wait: RunWaitReason, _ text: String, at instant: Instant) {
-        // If only one node is waiting, and not the whole run, the reason is shown in that node's row instead.
+        // Ignore the reason here if it delays only one node, and not the whole run. The table shows such a reason in
+        // the row of that node.
         if wait.isOfOneNode { return }
         let present = wait.key == awaitedObject ? self.wait(at: instant) : nil
         awaitedObject = wait.key

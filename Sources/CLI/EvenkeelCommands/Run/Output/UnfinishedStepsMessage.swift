@@ -1,11 +1,12 @@
 import ClusterModel
 import Execution
 
-/// Lists the playbook steps that a stopping run still waits for. Each step is shown with the command that ends it
-/// immediately.
+/// Lists the playbook steps that must finish before a run can stop. Each step is shown with the command that ends the
+/// step immediately.
 enum UnfinishedStepsMessage {
+    /// Returns one line for each node on which a playbook step is executing.
+    ///
     /// - Parameter status: the run's status. Nil if it is unknown.
-    /// - Returns: a line for each node with a running step.
     static func lines(_ status: RunStatus?, _ commands: SuggestedCommands, at now: Instant) -> [String] {
         (status?.nodes ?? []).compactMap { node in
             node.runningStep.map {

@@ -12,7 +12,7 @@ final class PlaybookIncludeResolver {
     /// The playbook's folder as the user wrote it, with a trailing slash. Empty for the working folder.
     private let folder: String
     private let read: Playbook.ReadFile
-    /// The files that are being read at the moment, outermost first.
+    /// The chain of included files that are being read at the moment. Each file includes the next one.
     private var stack: [(path: String, isBuiltIn: Bool)] = []
     private var count = 0
 
@@ -25,7 +25,9 @@ final class PlaybookIncludeResolver {
         self.read = read
     }
 
-    /// - Returns: nil if a problem was reported.
+    /// Loads the file that an `include` entry names: a playbook, or a file of shell functions.
+    ///
+    /// - Returns: nil if the file cannot be included. The problem is then reported.
     func content(_ node: YAMLValueWithLocation) -> Content? {
         guard let name = node.singleLine("the file") else { return nil }
         count += 1
@@ -50,7 +52,8 @@ final class PlaybookIncludeResolver {
         }
     }
 
-    /// A local file has priority over a built-in one. A built-in playbook includes only built-in files.
+    /// Finds an included file, and returns its text. A local file has priority over a file that is built into Evenkeel.
+    /// A built-in playbook can include only built-in files.
     private func find(_ path: String, builtIn name: String, _ node: YAMLValueWithLocation) -> (String, isBuiltIn: Bool)?
     {
         let builtIn = BuiltInPlaybooks.text(of: name)

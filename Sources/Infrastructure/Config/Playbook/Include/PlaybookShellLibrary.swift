@@ -5,9 +5,9 @@ package struct PlaybookShellLibrary: Codable, Hashable, Sendable {
     package var file: String
     package var text: String
 
-    /// The text of each included file is passed to the script in an environment variable with this prefix. So the text
-    /// does not count toward the script's size limit, and does not shift line numbers in errors. It also does not
-    /// appear in the node's process list.
+    /// A playbook can include files of shell functions. The text of each file reaches the script in an environment
+    /// variable whose name has this prefix. The text is not added to the script, so it changes neither the script's
+    /// size nor the line numbers in errors. It also does not appear in the node's process list.
     static let variablePrefix = "_evenkeel_functions_"
 
     /// The environment variable that defines the shell functions with which preflight scripts report their findings.
@@ -17,7 +17,8 @@ package struct PlaybookShellLibrary: Codable, Hashable, Sendable {
 }
 
 extension Playbook {
-    /// The variables of the playbook's scripts on one node. They also carry the included functions.
+    /// Returns the environment variables for the playbook's scripts on one node. Some of the variables contain the
+    /// shell functions that the playbook includes.
     package func variables(_ environment: PlaybookEnvironment, inputs: [String: String]) -> [String: String] {
         var variables = environment.variables(inputs: inputs)
         for (index, file) in functions.enumerated() {

@@ -1,5 +1,6 @@
-/// The text of a playbook, followed by the text of each included file. Plans and signed orders store this text. So a
-/// run does not depend on local files, or on the files built into one Evenkeel version.
+/// The text of a playbook, followed by the text of each file that it includes. Plans, and signed instructions for
+/// `evenkeel agent`, store this complete text. So a run does not depend on local files, or on the files built into one
+/// Evenkeel version.
 package struct ResolvedPlaybookText: Hashable, Sendable {
     package struct File: Hashable, Sendable {
         /// The path relative to the playbook's folder.

@@ -7,6 +7,8 @@ package struct NodeScriptLock: Hashable, Sendable {
     /// The name of the lock file, without its folder.
     let file: String
 
+    /// Creates the lock for one node. The name of the lock file is derived from the node's name.
+    ///
     /// - Parameter node: the node's name in the cluster.
     package init(node: String) {
         let isPlain = { (byte: UInt8) in
@@ -14,7 +16,7 @@ package struct NodeScriptLock: Hashable, Sendable {
                 || byte == 0x2E
         }
         let name = node.utf8.map { isPlain($0) ? String(UnicodeScalar($0)) : "_\(String($0, radix: 16))" }.joined()
-        // A file name is limited to 255 bytes.
+        // Shorten the node's name, because a file name is limited to 255 bytes.
         file = "lock-" + name.prefix(200)
     }
 
@@ -46,9 +48,10 @@ package struct NodeScriptLock: Hashable, Sendable {
 
     /// Shell lines that take the lock on a node without the `flock` command, by creating numbered hard links.
     ///
-    /// The link with the highest number names the lock's holder. If that process has ended, a script takes the lock by
-    /// creating the link with the next number. `ln` fails if the link exists, so only one script succeeds. Recent links
-    /// are not deleted, so that a slow script cannot create an old number again.
+    /// The link with the highest number names the process that holds the lock. If that process has ended, a script
+    /// takes the lock by creating the link with the next number. `ln` fails if the link exists, so only one script
+    /// succeeds. Recent links are not deleted. Otherwise a slow script could create an old number again, and wrongly
+    /// believe that it holds the lock.
     private static let acquireByLinkLines = [
         #"_evenkeel_start() { sed 's/^.*) //' "/proc/$1/stat" 2>/dev/null | cut -d ' ' -f 20; }"#,
         "_evenkeel_boot=$(cat /proc/sys/kernel/random/boot_id 2>/dev/null)",
@@ -86,8 +89,9 @@ package struct NodeScriptLock: Hashable, Sendable {
     static let runRecordingPID =
         #"sh -c '{ echo $$ >"$0"; } 2>/dev/null; exec "$@"' "${_evenkeel_lock:+$_evenkeel_lock.process}" "$@""#
 
-    /// Shell lines that try to take the lock, to find out whether a script holds it. If a script holds the lock, they
-    /// print its process ID and exit with 0. Otherwise they release the lock again.
+    /// Shell lines that report which script holds the node's lock. They must run right after an attempt to take the
+    /// lock. If another script holds the lock, the lines print its process ID and exit with 0. If the attempt got the
+    /// lock, the lines release it again.
     static func reportHolderLines(terminate: Bool) -> [String] {
         let kill =
             #"kill -s TERM -- "-$_evenkeel_process" 2>/dev/null || kill -s TERM "$_evenkeel_process" 2>/dev/null"#

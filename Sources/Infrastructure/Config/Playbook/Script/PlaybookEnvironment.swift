@@ -7,7 +7,8 @@ package struct PlaybookEnvironment: Hashable, Sendable {
     /// The node's target version. Empty if the plan is not an upgrade.
     package var targetVersion: String
     package var runID: String
-    /// The phase of an upgrade that can be rolled back: `trial`, `back` or `confirm`. Empty for other plans.
+    /// For an upgrade that can be rolled back, the phase that this run performs. `trial` upgrades but keeps the
+    /// rollback possible, `back` rolls back, and `confirm` makes the upgrade final. Empty for other plans.
     package var upgradeStep = ""
 
     package init(
@@ -24,9 +25,9 @@ package struct PlaybookEnvironment: Hashable, Sendable {
         self.runID = runID
     }
 
-    /// All variables for a script.
+    /// Returns all environment variables for a playbook script.
     ///
-    /// - Parameter inputs: The playbook's resolved inputs. They never override a variable that Evenkeel sets.
+    /// - Parameter inputs: The values of the playbook's parameters. They never override a variable that Evenkeel sets.
     package func variables(inputs: [String: String] = [:]) -> [String: String] {
         let builtIn = [
             "NODE": node, "ROLE": role.rawValue, Self.fromVersionName: fromVersion,
@@ -35,13 +36,14 @@ package struct PlaybookEnvironment: Hashable, Sendable {
         return builtIn.merging(inputs) { builtIn, _ in builtIn }
     }
 
-    /// The names that Evenkeel sets, in the order of the documentation.
+    /// The names of the environment variables that Evenkeel sets, in the same order as in the documentation.
     package static let names = ["NODE", "ROLE", fromVersionName, targetVersionName, "RUN_ID", "UPGRADE_STEP"]
 
     package static let fromVersionName = "FROM_VERSION"
     package static let targetVersionName = "TARGET_VERSION"
 
-    /// Variables that the shell or the dynamic loader uses. An input with such a name would change how scripts run.
+    /// Environment variables that the shell or the dynamic loader uses. A playbook's inputs (parameters) become
+    /// environment variables, so an input with such a name would change how scripts run.
     private static let reservedNames: Set<String> = [
         "BASHOPTS", "BASH_ENV", "CDPATH", "ENV", "EUID", "HOME", "IFS", "LINENO", "OLDPWD", "OPTARG", "OPTIND",
         "PATH", "PPID", "PS1", "PS2", "PS4", "PWD", "SHELL", "SHELLOPTS", "UID", "_",
@@ -54,7 +56,8 @@ package struct PlaybookEnvironment: Hashable, Sendable {
         return name.utf8.allSatisfy { isLetter($0) || ($0 >= 0x30 && $0 <= 0x39) }
     }
 
-    /// Whether an input of this name would change how the shell or the loader works.
+    /// True if the shell or the dynamic loader uses an environment variable of this name. A playbook input (parameter)
+    /// with such a name would change how scripts run.
     static func isReserved(_ name: String) -> Bool {
         reservedNames.contains(name) || ["LD_", "BASH_FUNC_", "_evenkeel_"].contains { name.hasPrefix($0) }
     }

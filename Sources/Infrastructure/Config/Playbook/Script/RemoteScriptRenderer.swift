@@ -50,8 +50,8 @@ package enum RemoteScriptRenderer {
     /// - Parameters:
     ///   - timeout: Enforced on the node if it has a `timeout` command. Otherwise only the caller's timeout applies.
     ///   - lock: Held while the script runs. If another script holds the lock, nothing runs.
-    ///   - ticket: The fencing token, which the node checks after the lock is taken. If the node rejects the token,
-    ///     nothing runs. Nil outside a run.
+    ///   - ticket: The fencing token. With it, the node rejects the script if another Evenkeel process has taken over
+    ///     the run. The node checks the token after it takes the lock. Nil outside a run.
     ///   - isYesNoScript: If true, exit code 1 means "no" and is reported as ``answerNoExitCode``.
     package static func render(
         _ script: String,
@@ -77,16 +77,18 @@ package enum RemoteScriptRenderer {
         return (lines + timeoutLines(timeout) + launchLines(lock, ticket)).joined(separator: "\n") + "\n"
     }
 
-    /// The exit code that is reported when a yes/no script answers "no". The script's own code 1 is ambiguous, because
-    /// sudo also exits with 1 when it refuses a command.
+    /// Some scripts answer a question by their exit code: 0 for yes, 1 for no. Evenkeel reports the answer "no" with
+    /// this code instead of 1, because sudo also exits with 1 when it refuses a command.
     package static let answerNoExitCode = 81
 
-    /// Shell code that changes a yes/no script's exit code 1 to ``answerNoExitCode``. If the script itself exits with
-    /// ``answerNoExitCode``, it is reported as failed.
+    /// Shell code for scripts that answer "no" with exit code 1. It changes that code to ``answerNoExitCode``. If the
+    /// script itself exits with ``answerNoExitCode``, the script is reported as failed, so that this is not mistaken
+    /// for "no".
     private static let mapAnswerExitCode =
         #"set -- sh -c '"$@"; code=$?; case $code in 1) exit \#(answerNoExitCode) ;; \#(answerNoExitCode)) exit 2 ;; esac; exit $code' sh "$@""#
 
-    /// Commands that load the included functions. They go on the script's first line, so line numbers stay correct.
+    /// Returns the shell commands that load the functions which the playbook includes. The commands are put on the
+    /// script's first line, so that the line numbers in error messages stay correct.
     private static func loadFunctions(in environment: [String: String]) -> String {
         let names = environment.keys.filter { $0.hasPrefix(PlaybookShellLibrary.variablePrefix) }.sorted()
         return names.map { "eval \"$\($0)\"; unset \($0); " }.joined()
@@ -107,9 +109,9 @@ package enum RemoteScriptRenderer {
         ]
     }
 
-    /// Shell lines that run the command in `$@` while holding the lock, and exit with the command's exit code. The
-    /// command inherits neither the lock's file descriptor nor the pipe that carries the exit code. Otherwise a
-    /// background process of the script would keep both open.
+    /// Shell lines that run the command in `$@` while holding the node's script lock, and exit with the command's exit
+    /// code. The command inherits neither the lock's file descriptor nor the pipe that carries the exit code. Otherwise
+    /// a background process that the script starts would keep the lock and the pipe open.
     private static func launchLines(_ lock: NodeScriptLock?, _ ticket: ScriptFencingToken?) -> [String] {
         let streams = "</dev/null 2>&1 3>&- 4>&- 9>&-"
         let guarded =
@@ -126,10 +128,10 @@ package enum RemoteScriptRenderer {
             + ["} | \(relay); } 3>&1 )", "exit \"${_evenkeel_end:-137}\"", "}"]
     }
 
-    /// Returns the text for `sh -s` that finds the script which holds the lock.
+    /// Returns shell text, for `sh -s`, that finds the Evenkeel script which is running on the node and holds `lock`.
     ///
-    /// The text prints the script's process ID, if known, and exits with 0. If no script runs, it exits with
-    /// ``noScriptExitCode``.
+    /// The shell text prints the script's process ID, if known, and exits with 0. If no script is running, it exits
+    /// with ``noScriptExitCode``.
     ///
     /// - Parameter terminate: if true, the script and its child processes get SIGTERM. If the node has the `timeout`
     ///   command, SIGKILL follows after ``killDelay``.
@@ -142,15 +144,16 @@ package enum RemoteScriptRenderer {
     /// The exit code for "no script is running". Neither a shell nor sudo uses this code.
     package static let noScriptExitCode = 78
 
-    /// Shell lines that check the fencing token, so that a run that was taken over cannot start scripts. The check
-    /// happens only if the lock was taken.
+    /// Shell lines that check the script's fencing token on the node. If another Evenkeel process has taken over the
+    /// run, the node rejects the scripts of the old process. The check happens only if the script got the node's script
+    /// lock.
     private static func ticketCheckLines(_ ticket: ScriptFencingToken?) -> [String] {
         guard let ticket else { return [] }
         return [#"if [ -z "$_evenkeel_refusal" ] && [ -n "$_evenkeel_lock" ]; then"#] + ticket.checkLines + ["fi"]
     }
 
-    /// Shell lines that report why the node refuses the script, if it does. They end by opening the `if` branch in
-    /// which an accepted script runs.
+    /// Shell lines that print the reason if the node rejects the script, for example because another script is running.
+    /// The lines end inside an open `if` statement, in the branch for a script that was not rejected.
     private static let rejectionLines =
         [#"[ -z "$_evenkeel_refusal" ] || { \#(NodeScriptLock.releaseLine); }"#, "case $_evenkeel_refusal in"]
         + ScriptFencingToken.RejectionReason.allCases.map { rejection in

@@ -8,10 +8,12 @@
 package struct ScriptFencingToken: Hashable, Sendable {
     /// A number that increases each time another process acquires Evenkeel's Lease in the cluster.
     package var token: Int64
-    /// Identifies the step and its run, and stays the same after a resume. Nil for a read-only script.
+    /// Identifies the playbook step and the run to which the script belongs. The ID stays the same when the run is
+    /// resumed. Nil for a read-only script.
     package var stepID: String?
-    /// If true, the node skips a script that has already succeeded. This works only if no other script has changed the
-    /// node since then.
+    /// If true, the node does not run the script again if it has already succeeded there, for example before a lost
+    /// connection. The node remembers only its last changing script, so this works only if no other script has changed
+    /// the node since.
     package var skipsIfSucceeded: Bool
     private var isQuery = false
 
@@ -19,10 +21,11 @@ package struct ScriptFencingToken: Hashable, Sendable {
         (self.token, self.stepID, self.skipsIfSucceeded) = (token, stepID, skipsIfSucceeded)
     }
 
-    /// The token for read-only scripts of the same run.
+    /// A copy of this token without the step's ID, for scripts that change nothing on the node.
     package var forReadOnlyScript: ScriptFencingToken { ScriptFencingToken(token: token) }
 
-    /// A token that only queries whether the script has already succeeded.
+    /// A copy of this token that only asks the node whether the step's script has already succeeded. The node does not
+    /// record a new start of the script.
     package var forStatusQuery: ScriptFencingToken {
         var query = self
         (query.skipsIfSucceeded, query.isQuery) = (true, true)
@@ -32,14 +35,14 @@ package struct ScriptFencingToken: Hashable, Sendable {
     /// The token for the step's undo script. After the undo, the step counts as not done.
     package var forUndo: ScriptFencingToken { ScriptFencingToken(token: token, stepID: stepID.map { "\($0)/undo" }) }
 
-    /// The reason why a node did not run a script. The node prints the reason on standard error. A script's own errors
-    /// go to standard output, so they cannot be mistaken for a reason.
+    /// The reason why a node did not run a script. The node prints the reason on standard error. The script's own error
+    /// output is redirected to standard output, so it cannot be mistaken for such a reason.
     package enum RejectionReason: String, CaseIterable, Sendable {
         /// Another script is running on the node.
         case busy
-        /// The node has seen a larger token: another run has taken over.
+        /// The node has already seen a larger fencing token. This means that another Evenkeel process has taken over.
         case overtaken
-        /// The script has already succeeded.
+        /// The same script has already succeeded on the node, so it is not run again.
         case ended
 
         package var exitCode: Int {
@@ -76,7 +79,8 @@ package struct ScriptFencingToken: Hashable, Sendable {
     /// Shell lines that record the script's exit code.
     var recordExitLines: [String] { stepID == nil || isQuery ? [] : ["_evenkeel_end=$_evenkeel_code", saveStateLine] }
 
-    /// Replaces the state file atomically. If the disk is full, the old state stays.
+    /// A shell line that atomically replaces the node's state file, which records the largest token and the last
+    /// script. If the disk is full, the old file stays.
     private var saveStateLine: String {
         #"{ echo "\#(token) $_evenkeel_work $_evenkeel_end" >"$_evenkeel_lock.new""#
             + #" && mv -f "$_evenkeel_lock.new" "$_evenkeel_lock.last"; } 2>/dev/null || :"#

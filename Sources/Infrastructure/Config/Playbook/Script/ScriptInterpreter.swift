@@ -8,7 +8,7 @@ package struct ScriptInterpreter: Hashable, Sendable {
 
     package init(of script: String) {
         let line = script.hasPrefix("#!") ? script.dropFirst(2).prefix { !$0.isNewline } : ""
-        // Drop the arguments `-` and `--` from the `#!` line. They mark the end of the options, but Evenkeel still has
+        // Drop the arguments `-` and `--` from the `#!` line. A shell accepts no options after them, but Evenkeel has
         // to append the option `-ec`.
         let named = line.split(whereSeparator: \.isWhitespace).map(String.init).filter { $0 != "-" && $0 != "--" }
         words = named.isEmpty ? ["sh"] : named

@@ -9,7 +9,7 @@ package struct ShellScriptLinter: Sendable {
         package var fix: String
     }
 
-    /// The variables that every script of the playbook has.
+    /// The environment variables that Evenkeel sets for every script of the playbook.
     private let predefinedVariables: Set<String>
 
     /// The variables that a shell, a login or sudo sets.

@@ -1,5 +1,6 @@
 /// Authentication and authorization in the fake API server. One bearer token has admin rights, and another has no
-/// rights. A server that has just started has not loaded its RBAC roles yet, and denies every request.
+/// rights. The fake can also simulate a server that has just started: it has not loaded its RBAC roles yet, and denies
+/// every request.
 extension FakeKubernetes {
     func authorize(_ request: FakeAPIRequest, _ route: FakeAPIEndpoint) throws(FakeAPIStatusError) {
         if let token = options.bearerToken {

@@ -10,7 +10,7 @@ enum FakeAPIEndpoint: Equatable {
     case collection(ResourceKind, namespace: String?)
     case object(ResourceKind, ObjectKey, subresource: String?)
     case accessReview
-    /// The group and version are served, but this resource is not.
+    /// The server serves the API group and version in the path, but not the requested resource.
     case unknownResource
     case unknown
 

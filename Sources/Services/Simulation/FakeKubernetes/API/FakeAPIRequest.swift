@@ -9,6 +9,8 @@ package struct FakeAPIRequest: Sendable {
     package var headers: [(name: String, value: String)]
     package var body: [UInt8]
 
+    /// Creates a request, and splits `target` into the path and the query parameters.
+    ///
     /// - Parameter target: the path and query, as in the HTTP request line.
     package init(method: String, target: String, headers: [(String, String)] = [], body: [UInt8] = []) {
         self.method = method
@@ -54,7 +56,8 @@ package struct FakeAPIRequest: Sendable {
     }
 }
 
-/// A response of the fake API server: a complete body, or a watch that the transport keeps polling.
+/// A response of the fake API server: either a complete body, or an open watch. For a watch, the HTTP layer keeps
+/// polling for new events.
 package struct FakeAPIResponse: Sendable {
     package enum Content: Sendable {
         case bytes([UInt8])

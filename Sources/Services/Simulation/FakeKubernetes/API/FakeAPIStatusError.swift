@@ -106,7 +106,8 @@ extension FakeAPIStatusError {
 
     /// The error for an invalid field.
     ///
-    /// - Parameter twice: whether to list the cause twice, as the real server does if two validations find it.
+    /// - Parameter twice: whether to list the cause twice. The real API server does that if two of its validations find
+    ///   the same mistake.
     static func invalid(
         _ kind: ResourceKind,
         _ name: String,

@@ -66,8 +66,8 @@ extension FakeKubernetes {
     }
 }
 
-/// The position at which a paged list continues: the last object, and the first page's revision. Revision -1 means the
-/// latest.
+/// The position at which a paged list continues. Contains the last object that was returned, and the revision of the
+/// first page. Revision -1 means the latest revision.
 struct ContinueToken {
     let revision: Int
     let last: ObjectKey

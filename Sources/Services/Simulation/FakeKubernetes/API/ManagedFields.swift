@@ -2,8 +2,8 @@ import ClusterModel
 
 /// Maintains `metadata.managedFields`, but only for the two Node fields that show which client has cordoned the node.
 extension FakeKubernetes {
-    /// Records the request's field manager, as the API server does for updates. A changed field gets the new manager,
-    /// and a removed field has none.
+    /// Records in `managedFields` which client (field manager) has changed a field, as the API server does for updates.
+    /// A changed field gets the request's manager, and a removed field has no manager.
     func updateManagedFields(
         _ request: FakeAPIRequest,
         of kind: ResourceKind,

@@ -48,8 +48,9 @@ extension FakeKubernetes {
         throw .precondition(kind, key.name, text)
     }
 
-    /// Completes an update request, then validates and stores the object. The immutable metadata stays unchanged.
-    /// Depending on the subresource, either the spec or the status is taken from the new object.
+    /// Completes an update request: combines the old and the new object, then validates and stores the result. The
+    /// immutable metadata stays unchanged. Depending on the subresource, either the spec or the status is taken from
+    /// the new object.
     mutating func finish(
         _ kind: ResourceKind,
         _ key: ObjectKey,

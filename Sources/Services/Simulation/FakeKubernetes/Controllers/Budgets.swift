@@ -27,8 +27,8 @@ extension FakeKubernetes {
         case failed(String)
     }
 
-    /// Computes the PDB's `expectedPods`, from the replicas of the selected pods' controllers, and its
-    /// `desiredHealthy`.
+    /// Computes `expectedPods` and `desiredHealthy` for the PDB's status. `expectedPods` is derived from the replica
+    /// counts of the controllers that own the selected pods.
     private func expectation(_ budget: FakeAPIJSONValue, _ selected: [FakePodState]) -> ExpectedPodCounts {
         if let value = budget["spec", "maxUnavailable"].flatMap(CountOrPercent.init(json:)) {
             return scale(of: selected).map { expected in

@@ -9,7 +9,7 @@ package struct FakeAPIObject: Sendable {
     }
 }
 
-/// The pod settings that all workload builders share.
+/// The pod settings that are common to all functions that build fake workloads, such as Deployments and Jobs.
 package struct FakePodTemplate: Sendable {
     package var cpu: String
     package var memory: String
@@ -177,7 +177,7 @@ extension FakeAPIObject {
         )
     }
 
-    /// Builds a PDB for an app's pods. The limits are written as in the API: `2` or `25%`.
+    /// Builds a PDB for an app's pods. `minAvailable` and `maxUnavailable` are written as in the API: `2` or `25%`.
     package static func budget(
         _ namespace: String,
         _ app: String,

@@ -27,7 +27,7 @@ extension FakeKubernetes {
         updateDeploymentStatus(key, owned, current: store[.replicaSet, current])
     }
 
-    /// Returns the Deployment's ReplicaSet that has this template, whatever its name.
+    /// Returns the Deployment's ReplicaSet that has this pod template. The name of the ReplicaSet does not matter.
     private func replicaSet(of uid: String, for template: FakeAPIJSONValue) -> ObjectKey? {
         store.all(.replicaSet).first { entry in
             guard entry.object.controller?.uid == uid else { return false }

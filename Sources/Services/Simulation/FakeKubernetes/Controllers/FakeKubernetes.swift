@@ -32,7 +32,7 @@ package struct FakeKubernetes: Sendable {
     /// The events that are deferred while the controllers are stopped. Nil while they run.
     var deferredControllerEvents: [FakeClusterEvent]?
     var addressCounter = 0
-    /// The time of the kubelets' next periodic heartbeat.
+    /// The time of the next periodic heartbeat of the kubelets.
     var nextHeartbeat: Instant
     /// The time of the last change of each node's Ready condition.
     var readinessSince: [String: Instant] = [:]
@@ -78,7 +78,8 @@ package struct FakeKubernetes: Sendable {
         return true
     }
 
-    /// Expires all earlier watch revisions and continue tokens, as an etcd compaction does.
+    /// Simulates an etcd compaction. Afterwards, watches cannot resume from an earlier revision, and earlier continue
+    /// tokens are expired.
     package mutating func compactHistory() { store.compact() }
 
     /// Stops or starts the controllers (Deployments, PDBs, taints and so on). The scheduler and the kubelets keep

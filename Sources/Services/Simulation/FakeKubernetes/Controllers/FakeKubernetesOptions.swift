@@ -4,8 +4,8 @@ package import ClusterModel
 package struct FakeKubernetesOptions: Sendable {
     /// The time that a controller takes to react to a change.
     package var controllerDelay: ClosedRange<Duration> = .milliseconds(20) ... .milliseconds(120)
-    /// The reaction time of the disruption controller. Until it reacts, an eviction is refused with "still being
-    /// processed".
+    /// The time that the disruption controller takes to update a PDB's status. Until the update, an eviction is refused
+    /// with "still being processed".
     package var budgetDelay: ClosedRange<Duration> = .milliseconds(20) ... .milliseconds(120)
     /// The time between the scheduling of two pods.
     package var schedulerDelay: ClosedRange<Duration> = .milliseconds(5) ... .milliseconds(30)
@@ -21,7 +21,8 @@ package struct FakeKubernetesOptions: Sendable {
     package var nodeMonitorGracePeriod: Duration = .seconds(50)
     /// How often a kubelet reports that nothing has changed (`nodeStatusReportFrequency`).
     package var heartbeatInterval: Duration = .seconds(300)
-    /// The number of recent writes from which a watch can still be resumed.
+    /// How many recent writes the server keeps in its history. A watch can be resumed only from a revision within this
+    /// history.
     package var historyLimit = 20_000
     /// The API server's version. Below 1.21 it serves `policy/v1beta1` only.
     package var serverVersion = Version(major: 1, minor: 36, patch: 2)
@@ -42,7 +43,7 @@ package struct FakeKubernetesOptions: Sendable {
 
     package init() {}
 
-    /// The versions of the group `policy`, the preferred one first.
+    /// The API versions that the server serves for the group `policy`, the preferred one first.
     var policyVersions: [String] {
         if serverVersion < Version(major: 1, minor: 21) { return ["v1beta1"] }
         return serverVersion < Version(major: 1, minor: 25) ? ["v1", "v1beta1"] : ["v1"]

@@ -2,7 +2,7 @@
 struct FakeMachineState: Sendable {
     /// True if the machine is down or disconnected, so that its kubelet does nothing.
     var isDown = false
-    /// The boot ID to report after the machine returns. Nil for a random one.
+    /// The boot ID that the kubelet reports after the machine is up again. Nil for a random one.
     var nextBootID: String?
     /// Counts how often the machine went down. Scheduled events carry this number, so that events from an earlier
     /// outage can be ignored.
@@ -11,6 +11,6 @@ struct FakeMachineState: Sendable {
     var hasBrokenNetwork = false
     /// Pod starts that wait for the network plugin.
     var blockedStarts: [FakeClusterEvent] = []
-    /// Kubelet events that are deferred until the machine returns.
+    /// Kubelet events that are deferred until the node's machine is up again.
     var deferredEvents: [FakeClusterEvent] = []
 }

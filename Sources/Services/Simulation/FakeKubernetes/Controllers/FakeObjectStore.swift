@@ -22,7 +22,7 @@ struct FakeObjectStore: Sendable {
     private var objects: [ResourceKind: [ObjectKey: FakeAPIJSONValue]] = [:]
     private(set) var history: Deque<FakeStoreChange> = []
     private(set) var revision = 1000
-    /// The writes up to this revision are no longer in the history.
+    /// The revision of the last compaction. The writes up to this revision are no longer in the history.
     private(set) var compacted = 1000
     private let historyLimit: Int
 
@@ -84,7 +84,8 @@ struct FakeObjectStore: Sendable {
     /// Returns the writes after `revision`. Nil if some of them are no longer in the history.
     func changes(after revision: Int) -> Deque<FakeStoreChange>.SubSequence? {
         guard revision >= compacted else { return nil }
-        // Revisions in the history are consecutive, because each write creates exactly one.
+        // Each write increases the revision by exactly one. So the position in the history can be computed from the
+        // revision.
         return history.dropFirst(revision - compacted)
     }
 

@@ -89,8 +89,8 @@ struct FakePodState: Sendable {
     var isFinished: Bool { phase == .succeeded || phase == .failed }
     var isActive: Bool { !isFinished && !isTerminating }
 
-    /// The pod with its current labels and termination state. The affinity and spread rules of other pods are matched
-    /// against this value.
+    /// The pod as a `Pod` value, with its current labels and termination state. The scheduler matches the affinity and
+    /// topology spread rules of other pods against this value.
     var model: Pod {
         var pod = rules.pod
         (pod.labels, pod.terminating) = (labels, isTerminating)

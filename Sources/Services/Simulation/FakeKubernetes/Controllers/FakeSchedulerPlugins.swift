@@ -44,8 +44,8 @@ struct FakeSchedulerPlugins {
             ?? neighbours.failure(on: node)?.rawValue
     }
 
-    /// Scores the node for the pod; the node with the highest score wins. The score is the share of the node's capacity
-    /// that would stay free, in thousandths. Pods on the node with the same owner as this pod lower the score.
+    /// Scores the node for the pod. The node with the highest score wins. The score is the share of the node's capacity
+    /// that would stay free, in thousandths. The score is lower if the node already runs pods of the same controller.
     func score(_ node: Node) -> Int64 {
         let used = pods.used(on: node.name) + pod.rules.pod.requests
         let cpu = share(of: node.allocatable.cpu, less: used.cpu)

@@ -1,7 +1,7 @@
 import ClusterModel
 
 extension FakeKubernetes {
-    /// Defers a kubelet event while its machine is down. Returns true if the event was deferred.
+    /// Defers a kubelet event if the kubelet's node is down. Returns true if the event was deferred.
     private mutating func deferIfHostDown(_ event: FakeClusterEvent, on node: String?) -> Bool {
         guard let node, hosts[node]?.isDown == true else { return false }
         hosts[node]?.deferredEvents.append(event)
@@ -69,7 +69,8 @@ extension FakeKubernetes {
         }
     }
 
-    /// Lets a terminating pod run until its own stop time or the end of its grace period, whichever is earlier.
+    /// Schedules the end of a terminating pod. The pod ends after the time that it needs to stop, but at the latest
+    /// when its grace period ends.
     mutating func stopContainers(_ key: ObjectKey, grace: Int) {
         guard let facts = pods[key] else { return }
         let text = store[.pod, key]?["metadata", "annotations", PodTimingAnnotation.stopSeconds]?.string

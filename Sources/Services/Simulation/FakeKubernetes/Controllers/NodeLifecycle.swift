@@ -32,8 +32,8 @@ extension FakeKubernetes {
             && previous["metadata", "labels"] == change.object["metadata", "labels"]
     }
 
-    /// Adds and removes the taints that follow from the node's state, such as the not-ready taint. This write is
-    /// separate from the write that changed the state.
+    /// Adds and removes the taints that follow from the node's state, such as the not-ready taint. As in a real
+    /// cluster, the taints are written in a separate update, after the state has changed.
     mutating func updateTaints(node name: String) {
         let key = ObjectKey(name: name)
         guard var object = store[.node, key], let facts = nodes[name] else { return }
@@ -63,8 +63,8 @@ extension FakeKubernetes {
         write(.node, key, object)
     }
 
-    /// Removes terminating pods without the kubelet, if the node is not Ready and has the out-of-service taint.
-    /// Kubernetes does this since 1.26.
+    /// Force-deletes the terminating pods of a node that is not Ready and has the out-of-service taint. The kubelet
+    /// need not confirm that the pods have stopped. Kubernetes does this since 1.26.
     mutating func removeLostPods(node name: String) {
         guard options.serverVersion >= Version(major: 1, minor: 26), let facts = nodes[name],
             facts.node.taints.contains(where: { $0.key == Self.outOfServiceKey }),

@@ -1,15 +1,15 @@
 /// Adds objects to the fake cluster directly, without an API request.
 extension FakeKubernetes {
-    /// Creates an object, and its namespace if necessary. Given values such as UIDs and states are kept, and missing
-    /// ones are filled in. Nodes become Ready, and pods are scheduled and started.
+    /// Creates an object, and its namespace if necessary. Fields that the object already has, such as the UID or the
+    /// status, are kept. Missing fields are filled in. Nodes become Ready, and pods are scheduled and started.
     @discardableResult
     package mutating func create(_ object: FakeAPIObject) -> ObjectKey {
         var value = object.value
         if object.kind.isNamespaced { ensureNamespace(value["metadata", "namespace"]?.string ?? "default") }
         if object.kind == .node { completeNode(&value) }
         if object.kind == .pod { value = defaulted(pod: value) }
-        // Keep this call in a separate statement. If it were nested in the next call, Swift would copy the whole
-        // cluster.
+        // Keep `insert` in a separate statement. If it were an argument of the following `key(of:_:)` call, Swift would
+        // copy the whole cluster value.
         let stored = insert(object.kind, value)
         let objectKey = key(of: object.kind, stored)
         if object.kind == .pod, pods[objectKey]?.isTerminating == true {
@@ -60,8 +60,8 @@ extension FakeKubernetes {
         insert(.pod, pod)
     }
 
-    /// Fills in the node's machine ID, system UUID and boot ID. A node with its own address gets its IDs from
-    /// `FakeMachineIdentity`.
+    /// Fills in the node's machine ID, system UUID and boot ID. If the node does not use the IP address that fake nodes
+    /// share, its IDs come from `FakeMachineIdentity`.
     private mutating func completeIdentity(_ node: inout FakeAPIJSONValue) {
         let drawn = (machineID: random.uuid().filter { $0 != "-" }, systemUUID: random.uuid(), bootID: random.uuid())
         let address = node.internalAddress.flatMap { $0 == FakeAPIObject.sharedAddress ? nil : $0 }

@@ -60,7 +60,8 @@ extension FakeKubernetes {
             let here = owned.filter { daemonNode($0) == name && !$0.isFinished }
             if runs { desired += 1 }
             if runs, here.isEmpty { makePod(from: set, .daemonSet, name: nil, node: name) }
-            // Among the taints, only NoExecute removes a pod that is already running.
+            // Check running pods against a copy of the node that has only its NoExecute taints. Other taints do not
+            // remove a pod that is already running.
             var lenient = node
             lenient.taints.removeAll { $0.effect != .noExecute }
             let misplaced = !requirements.areMet(by: lenient)

@@ -122,7 +122,7 @@ extension FakeKubernetes {
         for budget in (budgets[change.key.namespace] ?? [:]).keys.sorted() { reconcile(.budget, budget) }
     }
 
-    /// Deletes the objects that a deleted object controlled.
+    /// Deletes the objects whose controller was the deleted object `uid`, as the Kubernetes garbage collector does.
     private mutating func collectGarbage(ownedBy uid: String, in namespace: String) {
         for kind in [ResourceKind.replicaSet, .job] {
             for (key, object) in store.all(kind) where key.namespace == namespace && object.controller?.uid == uid {

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// A SplitMix64 random number generator. The same seed gives the same numbers on every machine and Swift version.
+/// A SplitMix64 random number generator. The same seed gives the same numbers on every computer and Swift version.
 package struct FakeClusterRandomGenerator: Sendable {
     private var state: UInt64
 

@@ -30,7 +30,8 @@ package struct JSONObject: Sendable {
 }
 
 extension JSONObject {
-    /// Uses a plain loop, because this is the hottest path of the fake cluster.
+    /// Returns the position of the member with this key. Uses a plain loop for speed, because the fake cluster calls
+    /// this code more than any other.
     private func index(of key: String) -> Int? {
         var index = 0
         while index < members.count {

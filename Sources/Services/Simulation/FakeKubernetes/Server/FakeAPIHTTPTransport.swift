@@ -34,9 +34,9 @@ struct FakeAPIHTTPTransport: Sendable {
         }
     }
 
-    /// Wraps an accepted channel in async streams. The streams must be closed by the code that uses them, so they are
-    /// created only when the connection is served. A connection that arrives during shutdown is never served, and so
-    /// leaves no open streams.
+    /// Wraps an accepted connection in async streams. Only the code that serves the connection closes these streams, so
+    /// they are created just before serving. Otherwise a connection that arrives during shutdown, and is never served,
+    /// would leave open streams.
     private static func open(_ channel: any Channel) async throws -> Connection {
         try await channel.eventLoop.submit {
             try channel.syncOptions?.setOption(.autoRead, value: true)

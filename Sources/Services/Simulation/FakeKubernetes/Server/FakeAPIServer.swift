@@ -24,6 +24,8 @@ package actor FakeAPIServer {
     private let boundAddress = OneShotValue<Address>()
     private let transport: FakeAPIHTTPTransport
 
+    /// Creates the server. It does not listen until ``run()`` is called.
+    ///
     /// - Parameters:
     ///   - port: 0 chooses a free port.
     ///   - token: if set, every request must carry it as a bearer token.
@@ -43,6 +45,8 @@ package actor FakeAPIServer {
         transport = FakeAPIHTTPTransport(port: port)
     }
 
+    /// The address on which the server listens. Waits until the port is bound.
+    ///
     /// - Throws: `FakeAPIServerError` if the server stopped before it listened.
     package var address: Address {
         get async throws { try await boundAddress.value() }
@@ -113,7 +117,7 @@ extension FakeAPIServer {
 
     func close(_ watch: Int) { watches[watch] = nil }
 
-    /// Waits for the watch's next events. Returns an ended batch if the task is cancelled.
+    /// Waits for the watch's next events. If the task is cancelled, returns a batch that marks the end of the watch.
     func next(_ watch: Int) async -> WatchEventBatch {
         while !Task.isCancelled, let open = watches[watch] {
             var subscription = open.subscription
@@ -154,8 +158,8 @@ extension FakeAPIServer {
     /// Sleeps until the next simulation event or watch deadline, or until something changes.
     private func sleepUntilNextEvent() async {
         let current = now
-        // Ignore watches whose deadline has already passed. These watches have been woken, and each wakes this task
-        // again when it has a new deadline.
+        // Compute the sleep time only from watch deadlines in the future. A watch whose deadline has passed was already
+        // woken. That watch wakes this sleeping task as soon as it has a new deadline.
         let watchesDue = watches.values.compactMap(\.subscription.nextDue).filter { $0 > current }
         let due = watchesDue + [cluster.nextEventTime].compactMap { $0 }
         let wait = due.min().map { max(.milliseconds(1), $0.since(current) / speed) } ?? .seconds(3600)

@@ -1,8 +1,9 @@
 import ClusterModel
 
-/// Warns about workloads that run on one CPU architecture, and can only move to another one.
+/// Warns about workloads whose pods can only move to nodes with a different CPU architecture.
 ///
-/// This is only a warning: most images support several architectures, and the cluster does not show which.
+/// This is only a warning, because most images support several architectures. The Kubernetes API does not show which
+/// architectures an image supports.
 struct CPUArchitectureCheck: PreflightCheck {
     let context: PreflightContext
     let drainOrder: [Int]

@@ -17,7 +17,8 @@ struct EmptyDirCheck: PreflightCheck {
         }
         for (workload, pods) in podsByWorkload.sorted(by: { $0.key < $1.key }) {
             guard let first = pods.min() else { continue }
-            // Each rollout of a Deployment deletes this data too, so it is most likely scratch data.
+            // For a Deployment, report only a note. Each rolling update deletes the `emptyDir` data too, so the data is
+            // most likely temporary.
             result.add(
                 Finding(
                     rule: .emptyDirectory,

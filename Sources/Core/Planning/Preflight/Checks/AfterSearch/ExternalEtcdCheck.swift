@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Reports that the quorum of an external etcd is not checked. Its machines might be nodes under other addresses.
+/// Reports that Evenkeel cannot check the quorum of an external etcd. No node has the address of an etcd host. But an
+/// etcd host might still be a node that is drained, known under another address.
 struct ExternalEtcdCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]

@@ -29,7 +29,8 @@ struct JobEvictionCountCheck: PreflightCheck {
             + "needs \(moves.count, "eviction") of its pods"
         let fix = context.backoffLimitFix(for: job, failures, evictions: moves.count)
         if let move = moves.first, moves.allSatisfy({ isWaived(pod: $0.pod) }) {
-            // This obstacle is waived, so the user sees a warning that names the waiver.
+            // The user has accepted these evictions with a waiver. Report a blocking finding anyway: it is then turned
+            // into a warning that names the waiver.
             let subjects = context.jobWaiverSubjects(of: move.pod)
             let outcome: LocalizableMessage = "\(message): it would end for good"
             return result.add(
@@ -54,7 +55,8 @@ struct JobEvictionCountCheck: PreflightCheck {
         )
     }
 
-    /// Checks `backoffLimitPerIndex`. The plan may evict the pod of one index several times.
+    /// Warns if the plan evicts a pod of an Indexed Job more often than the Job's `backoffLimitPerIndex` allows. A pod
+    /// can be evicted several times, in different waves.
     private func checkLimitPerIndex(
         of job: WorkloadID,
         _ moves: [DraftWave.Move],

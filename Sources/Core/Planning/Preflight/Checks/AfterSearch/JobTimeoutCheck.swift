@@ -32,7 +32,7 @@ struct JobTimeoutCheck: PreflightCheck {
         return result
     }
 
-    /// Describes the harm that the eviction of a Job's pod does. Nil if there is none.
+    /// Describes the harm that evicting this Job pod would cause. Nil if the eviction is harmless.
     private func harm(byEvicting pod: Int, _ risks: EvictionRiskFinder) -> LocalizableMessage? {
         if let failures = context.jobFailures(of: pod)?.failures, failures.remaining == 0 {
             return "its Job would end for good, as it allows no further failure (backoffLimit \(failures.limit))"

@@ -13,8 +13,8 @@ struct PodWaitsForNodeCheck: PreflightCheck {
         var end = search.end
         let healthy = context.countHealthyPods()
         let members = context.replicatedMembers(among: singlePods(waitingIn: waves))
-        // Only a finding about placement counts here.
-        // Other findings, such as `single-replica`, do not mention the wait.
+        // Collect the pods that already have a warning because they fit on no other node. Ignore other findings, such
+        // as `single-replica`, because they do not say that the pod stays Pending.
         var reportedPods = Set(
             earlierFindings.filter { $0.severity == .warning && ActiveWaivers.placementRules.contains($0.rule) }
                 .compactMap(\.pod)
@@ -31,7 +31,9 @@ struct PodWaitsForNodeCheck: PreflightCheck {
                 }
                 reportWaived(waived, on: node, down, except: reportedPods, into: &result)
                 reportedPods.formUnion(waived.map(\.id))
-                // If the orchestrator never moves pods, waiting is normal, and only an outage is worth a warning.
+                // Select the pods that need a warning. If the orchestrator never moves pods to other nodes, it is
+                // normal that a pod is down until its node is back. In that case, warn only if the whole workload is
+                // down.
                 let unwaived = pods.filter { pod in
                     context.indexed.evictionResult[pod] == .moves
                         && (wording.movesPods || context.indexed.pod(pod).workload.map(down.contains) ?? true)
@@ -45,10 +47,11 @@ struct PodWaitsForNodeCheck: PreflightCheck {
         return result
     }
 
-    /// Returns the workloads whose only pod waits, or whose healthy pods all wait at the same time.
+    /// Returns the workloads that are completely down while `pods` stay Pending. That happens if `pods` contains the
+    /// workload's only pod, or all its healthy pods.
     ///
-    /// - Parameter members: The members of replicated systems. A member counts as down only if its whole system
-    ///   is down.
+    /// - Parameter members: Single-pod workloads that together form a replicated system, such as the instances of a
+    ///   database. Such a workload is returned only if the whole system is down.
     private func workloadsDown(
         without pods: [Int],
         _ members: Set<WorkloadID>,
@@ -66,7 +69,7 @@ struct PodWaitsForNodeCheck: PreflightCheck {
         return members.isEmpty ? down : down.subtracting(members.subtracting(systemsDown(without: pods)))
     }
 
-    /// Returns the waiting pods that are the only pod of their workload.
+    /// Returns the only pod of each single-replica workload, if that pod stays Pending until its own node is back.
     private func singlePods(waitingIn waves: [DraftWave]) -> [WorkloadID: Int] {
         var pods: [WorkloadID: Int] = [:]
         for move in waves.lazy.flatMap(\.moves) where move.from == move.to && context.indexed.isSingleReplica(move.pod)
@@ -76,7 +79,8 @@ struct PodWaitsForNodeCheck: PreflightCheck {
         return pods
     }
 
-    /// Returns the workloads under each budget whose healthy pods are all among these pods.
+    /// Returns the workloads of replicated systems that are completely down without `pods`. A system is down if `pods`
+    /// contains all healthy pods under its disruption limit, such as a PDB.
     private func systemsDown(without pods: [Int]) -> Set<WorkloadID> {
         var podsByLimit: [Int: [Int]] = [:]
         for pod in pods where context.indexed.pod(pod).isHealthy {
@@ -86,8 +90,8 @@ struct PodWaitsForNodeCheck: PreflightCheck {
         return Set(emptied.values.joined().compactMap { context.indexed.pod($0).workload })
     }
 
-    /// Reports the pods that wait because of a waiver.
-    /// A pod that already has such a finding only gets its outage added.
+    /// Reports the pods that stay Pending until their own node is back, because the user has accepted that with a
+    /// waiver. A pod in `reportedPods` gets no second finding. Its outage is added to the existing finding.
     private func reportWaived(
         _ pods: [Pod],
         on node: Int,
@@ -128,7 +132,8 @@ struct PodWaitsForNodeCheck: PreflightCheck {
         let unschedulable = Set(end.unschedulablePods(of: node))
         let reasons = UnschedulableDiagnosis(context, node, pods.filter(unschedulable.contains), in: &end)
         return pods.map { pod in
-            // A pod that would fit elsewhere alone waits because of the topology spread of the other pods.
+            // A pod may fit on another node when it is placed alone, and still stay Pending in the plan. If the pod has
+            // topology spread constraints, report those as the cause.
             let waitsForSpread = !unschedulable.contains(pod) && !end.relations.ruleSet(of: pod).spreads.isEmpty
             let reason =
                 (waitsForSpread ? reasons.reasons(of: pod, .topologySpread).first : nil)
@@ -158,14 +163,16 @@ struct PodWaitsForNodeCheck: PreflightCheck {
         )
     }
 
-    /// With `OrderedReady`, the second pod is created only after the first is Ready.
-    /// The first may need the second for that.
+    /// True for a StatefulSet with several replicas and the policy `OrderedReady`. Its second pod is created only after
+    /// the first pod is Ready. That is a deadlock if the first pod needs the second pod to become Ready.
     private func startsPodsInOrder(_ workload: WorkloadID) -> Bool {
         guard let workload = cluster.workloads[workload], let members = workload.replicas else { return false }
         return workload.isOrdered && members > 1
     }
 
-    /// - Parameter workload: The workload that is down without the pod, if any.
+    /// Describes for the user what happens to a pod that fits on no other node, and how long the pod is down.
+    ///
+    /// - Parameter workload: The name of the workload that is completely down without the pod, if any.
     private func consequence(for pod: Pod, on node: Int, _ workload: String?) -> LocalizableMessage {
         let home = nodeName(node)
         if pod.toleratesCordon {

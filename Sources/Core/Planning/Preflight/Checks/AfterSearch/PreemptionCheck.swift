@@ -1,13 +1,14 @@
 import ClusterModel
 
-/// Warns that the scheduler may preempt pods of a lower priority for a pod that waits for its node.
+/// Warns that the scheduler may preempt pods of lower priority to place an evicted pod. The plan instead expects that
+/// evicted pod to stay Pending until its own node is back.
 struct PreemptionCheck: PreflightCheck {
     let context: PreflightContext
     let draft: PlanDraft
-    /// The task with which the search began.
+    /// The nodes to drain, with their order and limits, as they were given to the search for waves.
     let task: NodesToDrain
 
-    /// The check simulates at most this many pods, because each one is slow in a large cluster.
+    /// The check simulates preemption for at most this many pods, because each simulation is slow in a large cluster.
     private static let maxPods = 100
 
     func run() -> PreflightCheckResult {
@@ -26,7 +27,8 @@ struct PreemptionCheck: PreflightCheck {
                     if let preemption = state.preemption(for: move.pod) { found.append((move, preemption)) }
                 }
             }
-            // A workload may lose one pod to each waiting pod.
+            // Collect the preempted pods for all Pending pods of the wave. Each Pending pod may preempt another pod of
+            // the same workload, so the losses add up.
             let victims = found.flatMap(\.1.victims)
             for (move, preemption) in found where reported.insert(pods[move.pod].workload).inserted {
                 result.add(warning(for: move, preemption, among: victims, wave, healthy))
@@ -35,7 +37,8 @@ struct PreemptionCheck: PreflightCheck {
         return result
     }
 
-    /// Returns, for each wave, the pods that wait for their node and have a higher priority than some other pod.
+    /// Returns, for each wave, the evicted pods that might preempt other pods. Such a pod is planned to stay Pending
+    /// until its own node is back, and has a higher priority than some other pod.
     private func waitingPodsThatMayPreempt() -> [[DraftWave.Move]] {
         let pods = cluster.pods
         let lowest = cluster.templateRanges.reduce(Int.max) { min($0, pods[$1.lowerBound].priority) }
@@ -50,7 +53,10 @@ struct PreemptionCheck: PreflightCheck {
         }
     }
 
-    /// - Parameter victims: The pods that may be preempted in this wave, once for each pod that may preempt them.
+    /// Builds the warning that the evicted pod of `move` may preempt a pod of lower priority.
+    ///
+    /// - Parameter victims: All pods that may be preempted in this wave. A pod is listed once for each pod that may
+    ///   preempt it.
     private func warning(
         for move: DraftWave.Move,
         _ preemption: WaveSearchState.Preemption,

@@ -2,7 +2,8 @@ import ClusterModel
 
 /// Warns once about each Vault or OpenBao workload, because its replacement pods start sealed.
 ///
-/// The cluster does not show whether auto-unseal is configured. Workloads of an operator are skipped: it unseals them.
+/// The cluster does not show whether auto-unseal is configured. Workloads that a Kubernetes operator manages are
+/// skipped, because the operator unseals the pods.
 struct SealedVaultCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]

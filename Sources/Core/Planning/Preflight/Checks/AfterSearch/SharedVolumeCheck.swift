@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Warns about pods that share a ReadWriteOnce volume. The scheduler ignores this, and may put them on different nodes.
+/// Warns about pods that share a ReadWriteOnce volume. The scheduler may put such pods on different nodes, although the
+/// volume attaches to only one node.
 struct SharedVolumeCheck: PreflightCheck {
     let context: PreflightContext
     let drainOrder: [Int]
@@ -16,7 +17,8 @@ struct SharedVolumeCheck: PreflightCheck {
         return result
     }
 
-    /// Returns the claims that several evictable pods on the node use, each with these pods.
+    /// Returns the single-node PVCs that several evictable pods on the node share. Each PVC comes with the pods that
+    /// use it.
     private func sharedClaims(on node: Int) -> [(ClaimID, [Int])] {
         var users: [ClaimID: [Int]] = [:]
         for pod in context.indexed.evictablePods[node] {
@@ -31,7 +33,8 @@ struct SharedVolumeCheck: PreflightCheck {
 
     private func mayBeSeparated(_ pods: [Int], from node: Int) -> Bool {
         let targets = Set(pods.flatMap { context.indexed.nodeFilters.nodes(for: $0) }).subtracting([node])
-        // The first pod may go to any node. Pods with an affinity to it follow it there.
+        // The pods stay together if at most one of them lacks a pod affinity to the others. That one pod may go to any
+        // node, and the others follow it.
         return targets.count > 1 && pods.count { !hasAffinity(toOneOf: pods, pod: $0) } > 1
     }
 

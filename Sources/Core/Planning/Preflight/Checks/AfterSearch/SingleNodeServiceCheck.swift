@@ -1,13 +1,15 @@
 import ClusterModel
 
-/// Warns about an ingress or a load balancer that is bound to a single node. A drain does not move it.
+/// Warns about an ingress or a load balancer that is bound to a single node. A drain does not move such a service to
+/// another node.
 struct SingleNodeServiceCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        // A replacement node gets the labels of the old node, and so runs the service too.
+        // No warning is needed if the node is being replaced. The new node gets the labels of the old node, and so runs
+        // the ingress or load balancer too.
         if context.request.replacementNode != nil { return result }
         let drained = Set(nodes)
         for service in cluster.singleNodeServices {

@@ -18,7 +18,8 @@ struct SingleReplicaCheck: PreflightCheck {
         let members = context.replicatedMembers(among: singlePods)
         for (workload, index) in singlePods.sorted(by: { $0.key < $1.key }) where !members.contains(workload) {
             let pod = context.indexed.pod(index)
-            // A volume that is created for each new pod does not count, because its data is lost in any case.
+            // Find out whether the pod keeps persistent data. Ignore a volume that is created anew for each pod,
+            // because its data is lost in any case.
             let hasData = cluster.volumes(of: pod).contains { $0.binding != .waitsForPod } || pod.hostFolder != nil
             result.add(
                 Finding(
@@ -43,20 +44,24 @@ struct SingleReplicaCheck: PreflightCheck {
 }
 
 extension WorkloadID {
-    /// Suggests how to avoid the outage. The text is cautious, because many controllers and caches cannot run twice.
+    /// Suggests how to avoid the outage of a single-replica workload. The text recommends a second replica only
+    /// cautiously, because many controllers and caches cannot run as two instances.
     ///
     /// - Parameters:
-    ///   - workload: Its owner, if any, would revert a direct change of the replicas.
+    ///   - workload: The pod's workload. If another object owns the workload, the replicas must be changed in that
+    ///     owner, which would revert a direct change.
     ///   - autoscaler: The name of the HorizontalPodAutoscaler that sets the replicas.
     fileprivate func singleReplicaFix(for pod: Pod, of workload: Workload?, _ autoscaler: String?) -> LocalizableMessage
     {
         let owner = workload?.owner
         let acceptOutage: LocalizableMessage = "accept the outage, and choose a quiet time for it"
         let addReplica: LocalizableMessage = "accept the outage; if it can run twice, add a replica first"
-        // A LeaderWorkerSet creates one workload for each group, which the group's leader pod owns.
+        // Do not suggest a second replica if a pod owns the workload, or if the workload uses the `Recreate` strategy.
+        // A pod is the owner in a LeaderWorkerSet: the leader pod of each group owns that group's workload.
         if owner?.kind == "Pod" || workload?.usesRecreateStrategy == true { return acceptOutage }
         if let owner { return "\(addReplica), in the \(owner.kind) \(owner.name) that manages the \(kind)" }
-        // Each replica would have different data, and requests would reach either of them.
+        // Do not suggest a second replica for a StatefulSet or a pod with an `emptyDir`. Each replica would have
+        // different data, and a request could reach either replica.
         if kind == "StatefulSet" || pod.hasEmptyDir { return acceptOutage }
         if let autoscaler { return "\(addReplica): set minReplicas of its HorizontalPodAutoscaler \(autoscaler) to 2" }
         guard isScalable else {

@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Explains why the search could not plan a node, and finds further obstacles of the nodes that were already blocked.
+/// Explains why the search for waves could not plan a node. For nodes that were already blocked before the search,
+/// finds further reasons that would block the drain.
 struct UndrainableNodeCheck: PreflightCheck {
     let context: PreflightContext
     let search: WaveSearchOutcome
@@ -10,7 +11,8 @@ struct UndrainableNodeCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        // The trial drains below change these copies, and later trials depend on those changes.
+        // Copy the simulated cluster before the first wave and after the last wave. The simulated drains below change
+        // these copies, and later simulations depend on those changes.
         var (start, end) = (search.start, search.end)
         let failedNodes = search.draft.unplanned.sorted()
         for node in failedNodes { result.obstacles += explainFailure(of: node, in: &end) }
@@ -24,7 +26,8 @@ struct UndrainableNodeCheck: PreflightCheck {
             result.obstacles += obstacles
         }
 
-        // Only obstacles without a waiver matter from here on, so the waivers are applied to a copy of the report.
+        // The rest of this function needs only the blocking findings that the user has not accepted. To find them,
+        // apply the waivers (the user's acceptances) to a copy of the report.
         var report = earlier
         report.merge(result, in: context)
         let rules = obstacleRulesByNode(in: report.findings)
@@ -41,9 +44,10 @@ struct UndrainableNodeCheck: PreflightCheck {
         }
     }
 
-    /// Finds the placement rules that would still block the node after the user has fixed the reported ones.
+    /// Finds the scheduling rules, such as anti-affinity, that would still block the node after the user has solved the
+    /// reported problems.
     ///
-    /// Returns nothing if a reported obstacle is not about placement.
+    /// Returns nothing if one of the reported problems is not about scheduling.
     private func unreportedRules(
         on node: Int,
         reported rules: [Finding.Rule],
@@ -64,7 +68,8 @@ struct UndrainableNodeCheck: PreflightCheck {
         return obstacles(for: remaining.subtracting(ignored), on: node, in: &end)
     }
 
-    /// Finds the pods of a skipped node that are unschedulable both before the first wave and after the last wave.
+    /// Reports the pods of a skipped node that fit on no other node, neither before the first wave nor after the last
+    /// wave. Leaves out `explainedPods`, which are already reported.
     private func unreportedPods(
         on node: Int,
         except explainedPods: Set<Int>,
@@ -78,7 +83,8 @@ struct UndrainableNodeCheck: PreflightCheck {
         return obstacles(forPods: atStart.filter(atEnd.contains), on: node, in: &end)
     }
 
-    /// Returns the unschedulable pods that cannot wait for their node. Marks the other ones as waiting in `state`.
+    /// Returns the unschedulable pods that block the drain, because they cannot stay Pending until their own node is
+    /// back. Pods that can stay Pending are recorded in `state`.
     private func blockingPods(among unschedulable: [Int], of node: Int, in state: inout WaveSearchState) -> [Int] {
         let mayFitLater = state.podsLackingOnlyCapacity(among: unschedulable, of: node)
         let cannotReturn = podsThatCannotReturn(among: unschedulable, to: node, in: state)
@@ -91,12 +97,14 @@ struct UndrainableNodeCheck: PreflightCheck {
         let blocking = unschedulable.filter {
             !waiting.contains($0) || reasonNotToWait($0, for: node, in: state) != nil
         }
-        // One pod may still wait if it is the last eviction under its budget.
+        // Simulate the drain before reporting these pods. One pod may still be able to stay Pending until its node is
+        // back, if it is the last pod evicted under its PDB.
         let canDrain = !blocking.isEmpty && waiting.isSuperset(of: blocking) && state.canDrain(node, ignoring: [])
         return canDrain ? [] : blocking
     }
 
-    /// Names each pod that fits on no other node. If each pod fits alone, names the rules that the pods break together.
+    /// Explains why the node cannot be drained, by naming each pod that fits on no other node. If every pod fits when
+    /// it is placed alone, names the scheduling rules that the pods break together.
     private func explainFailure(of node: Int, in end: inout WaveSearchState) -> [DrainObstacle] {
         if let deadlock = waiverDeadlock(on: node, end) { return [deadlock] }
         let unschedulable = end.unschedulablePods(of: node)
@@ -105,11 +113,13 @@ struct UndrainableNodeCheck: PreflightCheck {
             return obstacles(for: rules, on: node, searchFailed: true, in: &end)
         }
         let blocking = blockingPods(among: unschedulable, of: node, in: &end)
-        // If each pod could wait alone, the reason is that they cannot all wait together.
+        // If `blocking` is empty, each pod alone could stay Pending until its node is back, but not all of them
+        // together. In that case, report all unschedulable pods.
         return obstacles(forPods: blocking.isEmpty ? unschedulable : blocking, on: node, in: &end)
     }
 
-    /// Explains why each pod fits on no other node, and why it cannot wait for its own node.
+    /// Creates a blocking finding for each pod. The finding explains why the pod fits on no other node, and why it
+    /// cannot stay Pending until its own node is back.
     private func obstacles(forPods pods: [Int], on node: Int, in state: inout WaveSearchState) -> [DrainObstacle] {
         let cannotReturn = podsThatCannotReturn(among: pods, to: node, in: state)
         return UnschedulableDiagnosis(context, node, pods, in: &state).found.map { pod, reason in
@@ -132,7 +142,8 @@ struct UndrainableNodeCheck: PreflightCheck {
         }
     }
 
-    /// Returns the pods that affinity or topology spread would keep off their own node, after all of them were evicted.
+    /// Returns the pods that could not be scheduled on their own node again, because of pod affinity or topology
+    /// spread. Assumes that all `pods` have been evicted.
     private func podsThatCannotReturn(among pods: [Int], to node: Int, in state: WaveSearchState) -> Set<Int> {
         let relations = state.relations
         let rules = relations.rulesAgainstReturn(of: pods.map { ($0, node) })
@@ -145,7 +156,9 @@ struct UndrainableNodeCheck: PreflightCheck {
         )
     }
 
-    /// Detects that a pod waits for its node because of a waiver, and its budget then blocks the other evictions there.
+    /// Detects a deadlock that a waiver causes. With the waiver, the user has accepted that a pod stays Pending until
+    /// its own node is back. But the pod's disruption limit, such as a PDB, then blocks the other evictions on that
+    /// node.
     private func waiverDeadlock(on node: Int, _ end: WaveSearchState) -> DrainObstacle? {
         let pods = end.podsOnNode[node]
         let waiting = pods.filter { context.indexed.evictionResult[$0] == .mayWaitForNode }
@@ -170,7 +183,8 @@ struct UndrainableNodeCheck: PreflightCheck {
         )
     }
 
-    /// Explains why the pod cannot wait for its node: it cannot return there, or a budget would be exceeded meanwhile.
+    /// Explains why the pod cannot stay Pending until its own node is back. Either the node would not accept the pod
+    /// again, or a disruption limit, such as a PDB, would be exceeded meanwhile.
     ///
     /// In the message, `why` directly follows the name of the node.
     private func reasonNotToWait(_ pod: Int, for node: Int, in end: WaveSearchState) -> ReasonNotToWait? {
@@ -179,7 +193,8 @@ struct UndrainableNodeCheck: PreflightCheck {
         context.ledger.forEachLimit(of: pod) { limit in
             let podsDown = end.countLimitUsage(end.podsOnNode[node]).first { $0.limit == limit }?.evictions ?? 0
             let (budget, allowed) = (context.ledger.limits[limit], context.ledger.allowedOnNode(limit))
-            // A budget that allows nothing now is reported separately. Assume that the user has fixed it.
+            // Another check reports a disruption limit, such as a PDB, that allows no eviction now. Here, assume that
+            // the user has solved that problem.
             let maxDown = allowed > 0 ? allowed : max(1, budget.expected - budget.desired)
             if podsDown <= maxDown || budget.toleratesNodeOutage { return }
             if case .component(let program)? = budget.operatorBlocker {
@@ -196,7 +211,8 @@ struct UndrainableNodeCheck: PreflightCheck {
         return reason
     }
 
-    /// Returns the obstacles for placement rules that the pods of the node break only together.
+    /// Returns blocking findings for scheduling rules that no single pod of the node breaks, but that its pods break
+    /// together.
     private func obstacles(
         for rules: PlacementRules,
         on node: Int,
@@ -213,7 +229,8 @@ struct UndrainableNodeCheck: PreflightCheck {
         return obstacles
     }
 
-    /// Picks a pod to which the rule applies. Pods with a waiver come last, because a second waiver would not help.
+    /// Picks a pod of the node to name in a finding about this rule. Prefers pods that have no waiver yet (the user's
+    /// acceptance of a finding), because a second waiver would not help.
     private func examplePod(for rule: Finding.Rule, on node: Int, in end: WaveSearchState) -> Int? {
         let all = end.podsOnNode[node]
         let pods =

@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Reports waivers that have expired or match no obstacle.
+/// Reports waivers that have expired or are not needed. With a waiver, the user accepts a finding that would block a
+/// drain.
 struct UnusedWaiverCheck: PreflightCheck {
     let context: PreflightContext
     let earlier: PreflightReport
@@ -25,14 +26,16 @@ struct UnusedWaiverCheck: PreflightCheck {
         return result
     }
 
-    /// A run checks the machines and the etcd members again, so it may find obstacles that the plan does not have.
+    /// Whether a waiver (an accepted finding) that the plan does not need may still be needed during the run. A run
+    /// checks the nodes' hosts and the etcd members again, and may find new problems.
     private func mayApplyDuringRun(_ waiver: Waiver) -> Bool {
         guard context.waivers.moment < waiver.expires else { return false }
         return [.machineCheck, .machineUnknown].contains(waiver.rule)
             || waiver.rule == .controlPlaneQuorum && context.indexed.controlPlane.members[waiver.subject] != nil
     }
 
-    /// Explains why the waiver can never apply. Nil if it can.
+    /// Explains why the waiver (the user's acceptance of a finding) can have no effect in this plan. Nil if it can have
+    /// an effect.
     private func reasonToReject(_ waiver: Waiver) -> LocalizableMessage? {
         if !context.acceptsWaivers(for: waiver.rule) {
             return "does not count: no \(wording.pod) can wait for a node that is not to come back"

@@ -2,8 +2,8 @@ import ClusterModel
 
 /// Warns about admission webhooks with `failurePolicy: Fail` that are unavailable during a drain.
 ///
-/// This happens if one pod serves the webhook, or if all its pods wait for their node. Each pod gets one warning,
-/// because a pod often serves one webhook for each kind of object.
+/// A webhook is unavailable if it has only one pod, or if all its pods stay Pending until their own node is back. There
+/// is one warning for each pod, and not for each webhook, because one pod often serves many webhooks.
 struct WebhookOutageCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]
@@ -47,7 +47,7 @@ struct WebhookOutageCheck: PreflightCheck {
                     ? "the pods that it judges cannot be created" : "the API refuses the requests that it judges"
         let namespace = cluster.namespaces[pod.id.namespace, default: [:]]
         let coversOwnPod = webhooks.contains { $0.interceptsCreation(pod, inNamespaceWith: namespace) }
-        // A validating and a mutating webhook often have the same name.
+        // Remove duplicate names, because a validating and a mutating webhook often have the same name.
         let names = Set(webhooks.map(\.name)).sorted()
         let isRecreated = pod.workload.flatMap { cluster.workloads[$0] }?.usesRecreateStrategy == true
         let subject: LocalizableMessage =

@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Warns if the budgets let one wave evict all pods of a workload, or so many that the workload loses its quorum.
+/// Warns if one wave may evict all pods of a workload at once, or so many that the workload loses its quorum. This
+/// happens if a disruption limit, such as a PDB, is too loose or is missing.
 struct WorkloadOutageCheck: PreflightCheck {
     let context: PreflightContext
     let draft: PlanDraft
@@ -8,7 +9,8 @@ struct WorkloadOutageCheck: PreflightCheck {
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
         var reported: Set<WorkloadID> = []
-        // Few plans need the counts, and counting reads every pod.
+        // Count the healthy pods only on demand. Few plans need the counts, and counting reads every pod of the
+        // cluster.
         lazy var healthy = context.countHealthyPods()
         for wave in draft.waves {
             let limits = Set(wave.evictionsByLimit.filter { mayCauseOutage($0.limit, $0.evictions) }.map(\.limit))
@@ -18,7 +20,8 @@ struct WorkloadOutageCheck: PreflightCheck {
                 guard let all = healthy[id] else { continue }
                 let limit = coveringLimit(of: moves[0].pod)
                 let waiting = moves.count { $0.from == $0.to }
-                // The wave evicts further pods only after the first ones are healthy again.
+                // Compute how many pods of the workload are down at once. The wave evicts as many pods as their
+                // disruption limit allows, and evicts more only after the replacements are healthy.
                 let atOnce = max(waiting, min(moves.count, limit.map { context.ledger.allowed[$0] } ?? .max))
                 if atOnce == all, atOnce > 1, waiting == 0 {
                     result.add(outageWarning(for: id, moves, limit.map { context.ledger.limits[$0] }))
@@ -40,7 +43,8 @@ struct WorkloadOutageCheck: PreflightCheck {
         return result
     }
 
-    /// True if this many evictions under the limit may take down a workload, or its quorum.
+    /// True if this many evictions may take down a whole workload, or break its quorum. `index` identifies the
+    /// disruption limit, such as a PDB, that covers the evicted pods.
     private func mayCauseOutage(_ index: Int, _ evictions: Int) -> Bool {
         if context.ledger.perNodeLimits.contains(index) { return false }
         let limit = context.ledger.limits[index]
@@ -48,7 +52,8 @@ struct WorkloadOutageCheck: PreflightCheck {
         return min(evictions, limit.allowed) >= (limit.workloads.count > 1 ? 2 : max(2, limit.healthy))
     }
 
-    /// Groups by workload the moves of healthy pods that are covered by one of these limits, or by no limit at all.
+    /// Returns the wave's moves of healthy pods, grouped by workload. Includes only pods whose disruption limit (such
+    /// as a PDB) is in `limits`, and pods that have no disruption limit.
     private func healthyMoves(in wave: DraftWave, under limits: Set<Int>) -> [WorkloadID: [DraftWave.Move]] {
         var found: [WorkloadID: [DraftWave.Move]] = [:]
         for move in wave.moves {

@@ -10,7 +10,8 @@ struct BarePodCheck: PreflightCheck {
         for node in nodes {
             for bare in context.indexed.evictablePods[node] where context.indexed.flags[bare].contains(.bare) {
                 let isBatch = cluster.pods[bare].isBatch
-                // `RunningJobCheck` blocks the node for this pod, and a `bare-pod` waiver does not change that.
+                // With `--jobs never`, skip a batch pod, because `RunningJobCheck` already blocks its node. The node
+                // would stay blocked even if the user accepted a `bare-pod` finding.
                 if isBatch, context.waivers.policy.jobs == .never { continue }
                 let pod = cluster.pods[bare].id
                 result.add(

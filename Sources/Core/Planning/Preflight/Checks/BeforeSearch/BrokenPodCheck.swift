@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Warns about workloads without a PDB that have a broken pod. The default budget still allows one eviction at a time.
+/// Warns about workloads that have an unhealthy pod and no PDB. Evenkeel still evicts the healthy pods of such a
+/// workload, one at a time.
 struct BrokenPodCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]

@@ -27,7 +27,8 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
         return result
     }
 
-    /// Never blocks a cluster with one or two members. Such a cluster loses its quorum in any maintenance.
+    /// Returns a blocking finding if etcd would lose its quorum while the node is down. Always nil for an etcd with one
+    /// or two members, because such an etcd loses its quorum in any maintenance.
     private func quorumObstacle(
         _ node: Int,
         store: String,
@@ -82,7 +83,7 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
         )
     }
 
-    /// Returns the other members that are out of service, sorted by name.
+    /// Returns the control-plane nodes in `nodes` that are unavailable, sorted by name. Leaves out the node `name`.
     private func unavailableMembers(
         of component: String,
         among nodes: [String: ControlPlane.Health],
@@ -95,7 +96,8 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
         }
     }
 
-    /// A node that this run or user has cordoned still counts as available, because it is uncordoned after its
+    /// Why the control-plane node is unavailable, for example because it is NotReady. Nil if the node is available. A
+    /// cordon by the current run or by the plan's author is ignored, because the node is uncordoned after its
     /// maintenance.
     private func unavailability(of node: Node) -> UnavailableControlPlaneNode? {
         let isWaived = ActiveWaivers.externalRules.contains { context.waivers.waives($0, [node.name]) }
@@ -123,7 +125,7 @@ private struct UnavailableControlPlaneNode {
 }
 
 extension UnavailableControlPlaneNode {
-    /// Nil if the component is healthy.
+    /// Describes why a control-plane component on the node is unavailable. Nil if the component is healthy.
     ///
     /// - Parameter staticPods: The folder of the static pod manifests on the node, if the user can access it.
     fileprivate init?(of component: String, on node: String, _ health: ControlPlane.Health, staticPods: String?) {

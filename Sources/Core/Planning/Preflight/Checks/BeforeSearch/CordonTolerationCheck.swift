@@ -36,7 +36,8 @@ struct CordonTolerationCheck: PreflightCheck {
         return result
     }
 
-    /// Warns about budgets that allow these pods to be evicted one by one, but not to be down together.
+    /// Warns if the node has more pods that tolerate a cordon than their disruption limit, such as a PDB, lets be down
+    /// together. The drain fails if all of these pods are scheduled on the cordoned node again.
     private func checkBudgets(of tolerant: [Int], on node: Int, into result: inout PreflightCheckResult) {
         var podsByLimit: [Int: [Int]] = [:]
         for pod in tolerant {

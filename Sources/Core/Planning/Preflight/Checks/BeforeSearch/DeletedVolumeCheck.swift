@@ -1,7 +1,7 @@
 import ClusterModel
 
-/// Blocks a node with a pod whose claim or volume has been deleted.
-/// The eviction would lose the data, so no waiver helps.
+/// Blocks a node with a pod whose PVC or PersistentVolume has been deleted. The eviction would lose the data, so the
+/// user cannot override this finding.
 struct DeletedVolumeCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]

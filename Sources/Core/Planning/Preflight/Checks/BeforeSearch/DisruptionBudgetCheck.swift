@@ -1,22 +1,24 @@
 import ClusterModel
 
-/// Blocks a node with a pod whose PDB or default budget allows no eviction.
+/// Blocks a node with a pod whose disruption limit allows no eviction. The limit is a PDB, or the limit that Evenkeel
+/// applies to workloads without a PDB.
 struct DisruptionBudgetCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        // Most plans explain no budget, and creating the explainer reads every pod.
+        // Create the explainer only on demand, because creating it reads every pod. It is needed only if a disruption
+        // limit, such as a PDB, blocks a node.
         lazy var explainer = BlockingPDBExplainer(context: context)
-        // One budget may block hundreds of nodes, so each explanation is computed once.
+        // Cache the explanations, because one disruption limit, such as a PDB, may block hundreds of nodes.
         var explanations: [Int: BlockingPDBExplainer.Explanation] = [:]
         let isClosed = context.ledger.limits.map { ($0.allowedWithoutWaiver ?? $0.allowed) == 0 }
         let unreplacedPods = podsWithoutReplacement()
         for node in nodes {
             var podsByLimit: [Int: [Int]] = [:]
             for pod in context.indexed.evictablePods[node] + unreplacedPods[node, default: []] {
-                // If several PDBs select the pod, all of them are reported at once.
+                // If several PDBs select the pod, check all of them, so that the user sees every blocking PDB at once.
                 var limits = context.ledger.overlappingBudgets[pod] ?? []
                 context.ledger.forEachLimit(of: pod) { if !limits.contains($0) { limits.append($0) } }
                 for limit in limits where isClosed[limit] {
@@ -43,7 +45,8 @@ struct DisruptionBudgetCheck: PreflightCheck {
         return result
     }
 
-    /// Returns, by node, the pods that need no other node. A drain still evicts them, so their PDBs apply.
+    /// Returns, by node, the pods that a drain evicts but that are not recreated on another node. Their PDBs still
+    /// apply to the eviction.
     private func podsWithoutReplacement() -> [Int: [Int]] {
         var pods: [Int: [Int]] = [:]
         for index in cluster.podIndices(whereTemplate: { $0.drainBehavior == .leavesWithNode })

@@ -17,7 +17,8 @@ struct DoNotEvictCheck: PreflightCheck {
                 let message: LocalizableMessage =
                     "\(id) on \(nodeName(node)) is not to be evicted, by its annotation \(annotation.rawValue)"
                 if cluster.pods[pod].isEvictionForbidden {
-                    // A pod of a workload with replicas never ends by itself.
+                    // A pod of a workload with replicas, such as a Deployment, never finishes by itself. Other pods,
+                    // such as Job pods, may finish.
                     let mayEnd = cluster.pods[pod].workload?.keepsReplicas != true
                     result.add(
                         DrainObstacle(

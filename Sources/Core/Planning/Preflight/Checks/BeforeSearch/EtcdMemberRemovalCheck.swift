@@ -1,13 +1,14 @@
 import ClusterModel
 
-/// Warns that etcd keeps the member of a control-plane node that is removed permanently.
+/// Warns when a control-plane node is removed permanently, but its etcd member stays registered in the etcd cluster.
 struct EtcdMemberRemovalCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        // After a manual drain, the node usually comes back. In Swarm, the run itself changes the number of managers.
+        // Warn only if an etcd node is removed permanently. After a manual drain, the node usually comes back. Docker
+        // Swarm needs no warning, because the run itself adjusts the number of Swarm managers.
         guard cluster.datastore == Cluster.etcd, !context.request.returnsNodes, !context.request.awaitsUncordon else {
             return result
         }
@@ -38,7 +39,8 @@ extension Node {
         kubeletVersion?.distribution == .k3s || kubeletVersion?.distribution == .rke2
     }
 
-    /// Before a run deletes a NotReady kubeadm node, the run removes its etcd member.
+    /// True for a NotReady kubeadm node. Evenkeel itself removes the etcd member of such a node before it deletes the
+    /// node.
     fileprivate var isMemberRemovedByRun: Bool { !ready && kubeletVersion?.distribution == nil && !isTalos }
 
     fileprivate var memberRemovalFix: LocalizableMessage {
@@ -47,7 +49,8 @@ extension Node {
             ? "once it is drained, run \(ifRunning) before you switch it off" : "if its machine is off, \(ifPoweredOff)"
     }
 
-    /// The commands that remove the member: one for a running machine, and one for a powered-off machine.
+    /// The commands that remove the node's etcd member. The first is for a node that is powered on, and the second for
+    /// a node that is powered off.
     private var removalCommands: (LocalizableMessage, LocalizableMessage) {
         if kubeletVersion?.distribution == .k0s {
             return ("`k0s etcd leave` on it", "run `k0s etcd leave --peer-address ADDRESS` on another controller")

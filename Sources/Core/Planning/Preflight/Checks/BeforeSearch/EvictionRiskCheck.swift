@@ -10,7 +10,8 @@ struct EvictionRiskCheck: PreflightCheck {
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
         var pods: [EvictionRisk: [Int]] = [:]
-        // The pods are grouped by node here, because one risk, such as a quota, may affect all pods of a large cluster.
+        // For each eviction risk: the affected pods, by node. Grouping them in advance is faster, because one risk,
+        // such as a quota, may affect all pods of a large cluster.
         var podsByNode: [EvictionRisk: [Int: [Int]]] = [:]
         let risks = EvictionRiskFinder(cluster)
         for node in nodes {
@@ -47,7 +48,8 @@ struct EvictionRiskCheck: PreflightCheck {
         return result
     }
 
-    /// Returns one obstacle for the pods without a waiver, and one for the pods with a waiver.
+    /// Creates up to two blocking findings about this risk on the node. One covers the pods for which the user has
+    /// accepted the risk with a waiver. The other covers the remaining pods.
     private func obstacles(
         for risk: EvictionRisk,
         of pods: [Int],
@@ -79,6 +81,8 @@ struct EvictionRiskCheck: PreflightCheck {
         }
     }
 
+    /// Returns the message that describes this eviction risk, and the advice for the user.
+    ///
     /// - Parameter pods: All pods with this risk, on any node.
     private func advice(on risk: EvictionRisk, _ pods: [Int]) -> Advice {
         let first = context.indexed.pod(pods[0]).id
@@ -143,10 +147,12 @@ extension EvictionRisk {
         }
     }
 
-    /// The severity of a risk that blocks no node. GKE's scheduler gets only a note, because users cannot check it.
+    /// The severity of an eviction risk that does not block a node. The use of GKE's own scheduler is only a note,
+    /// because users cannot check the rules of that scheduler.
     fileprivate var severity: Finding.Severity { self == .scheduler(EvictionRisk.gkeScheduler) ? .note : .warning }
 
-    /// Returns the names that a waiver may use. Empty if no waiver helps.
+    /// Returns the names, such as the pod's or its workload's, that the user can give in a waiver to accept this risk.
+    /// Empty if the risk cannot be accepted.
     fileprivate func subjects(of pod: Pod, on node: String) -> [String] {
         switch self {
         case .unknownField(let name), .gate(let name), .scheduler(let name): [name] + pod.waiverSubjects

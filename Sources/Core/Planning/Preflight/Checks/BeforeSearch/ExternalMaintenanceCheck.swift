@@ -11,7 +11,8 @@ struct ExternalMaintenanceCheck: PreflightCheck {
             let node = context.indexed.node(index)
             let maintenance = context.externalMaintenance[node.name]
             let owner = context.waivers.ownCordon(of: node.name)?.cordonOwner
-            // The user's own cordon has an implicit waiver, so this obstacle becomes a warning.
+            // Report a cordon that the plan's author has set as a blocking finding too. The author has implicitly
+            // accepted this finding, so it is shown only as a warning.
             if let owner {
                 result.add(
                     DrainObstacle(
@@ -70,7 +71,8 @@ struct ExternalMaintenanceCheck: PreflightCheck {
         }
     }
 
-    /// Offers both choices for another run's cordon, because the cluster does not show whether that run was aborted.
+    /// The advice for a node that another Evenkeel run has cordoned. The cluster does not show whether that run is
+    /// still active or was aborted, so the advice covers both cases.
     private static func fix(forCordonOf owner: String, on node: String) -> LocalizableMessage {
         let command: LocalizableMessage =
             "give the node back with `evenkeel uncordon \(node) --owner \(ShellQuoting.quoted(owner))`"

@@ -1,6 +1,6 @@
 package import ClusterModel
 
-/// Adds the findings of the playbook's checks on the machines, and blocks the nodes on which the playbook would fail.
+/// Adds the findings of the playbook's checks on the nodes' hosts. Blocks the nodes on which the playbook would fail.
 struct MachineFindingsCheck: PreflightCheck {
     let context: PreflightContext
     let machineFindings: [Finding]
@@ -30,7 +30,8 @@ struct MachineFindingsCheck: PreflightCheck {
                 if context.indexed.servesAPI(node), !isWaived, failedServers.last != node { failedServers.append(node) }
             }
         }
-        // Upgrading only the other servers would leave the control plane with two versions.
+        // If a check has blocked one API server node, block the other API server nodes too. Upgrading only some of them
+        // would leave the control plane with two versions.
         if context.request.installedVersion != nil {
             let others = earlier.drainableNodes.filter { context.indexed.servesAPI($0) && !failedServers.contains($0) }
             result.holdBack(others, for: failedServers, in: context)
@@ -40,7 +41,8 @@ struct MachineFindingsCheck: PreflightCheck {
 }
 
 extension MaintenancePolicy {
-    /// True if a waiver accepts this finding about a machine. A run uses this when it checks the machines again.
+    /// True if the user has accepted this finding of a playbook's check on a node. A run calls this function when it
+    /// repeats those checks.
     package func waives(machineFinding finding: Finding, at moment: Instant) -> Bool {
         let subjects = [finding.subject, finding.node].compactMap(\.self)
         return ActiveWaivers(policy: self, moment: moment).matchingWaiver(for: finding.rule, subjects) != nil

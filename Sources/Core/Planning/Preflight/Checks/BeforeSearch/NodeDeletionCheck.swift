@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Ignores the blocked nodes that another controller is deleting, because further findings about them are useless.
+/// Removes from all later checks the blocked nodes that another controller is deleting. Further findings about such
+/// nodes would be useless.
 struct NodeDeletionCheck: PreflightCheck {
     let context: PreflightContext
     let blockedNodes: Set<Int>

@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Blocks a NotReady node that should return to service. Warns about the pods of a NotReady node that is being removed.
+/// Checks NotReady nodes. If the plan would maintain such a node and return it to service, the node is blocked. If the
+/// plan removes the node, the check only warns that its pods may never terminate.
 struct NodeReadyCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]
@@ -33,7 +34,8 @@ struct NodeReadyCheck: PreflightCheck {
         return result
     }
 
-    /// Terminating pods on a powered-off node keep their volumes, so their replacement pods cannot start.
+    /// A hint to use `--powered-off`, for a NotReady node that has terminating pods. On a powered-off node, such pods
+    /// keep their volumes, so their replacement pods cannot start.
     private func poweredOffHint(for node: Node) -> LocalizableMessage {
         guard wording == OrchestratorWording(), cluster.pods(on: node.name).contains(where: \.terminating) else {
             return ""
@@ -42,7 +44,8 @@ struct NodeReadyCheck: PreflightCheck {
             "; if its machine is off, `evenkeel drain \(node.name) --powered-off \(node.name)` lets its pods start elsewhere"
     }
 
-    /// Terminating pods count too. Kubernetes deletes the pods of an unreachable node, but no kubelet stops them.
+    /// Whether the node has pods that a drain must stop, including pods that are already terminating. Kubernetes marks
+    /// the pods of an unreachable node for deletion, but no kubelet stops them.
     private func hasPodsToStop(_ index: Int) -> Bool {
         !context.indexed.evictablePods[index].isEmpty
             || cluster.pods(on: nodeName(index)).contains(where: \.terminating)

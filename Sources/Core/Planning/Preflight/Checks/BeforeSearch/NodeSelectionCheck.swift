@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Ignores the selected nodes that run Windows or already have the target version, and reports an empty selection.
+/// Removes from the plan the selected nodes that run Windows or already have the target version. Reports a finding if
+/// no node is left.
 struct NodeSelectionCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Reports PDBs that allow no eviction now, but that their managing operator relaxes during a drain.
+/// Reports PDBs that allow no eviction now, but that a Kubernetes operator (a controller) relaxes during a drain.
 struct OperatorManagedPDBCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]
@@ -42,7 +42,8 @@ struct OperatorManagedPDBCheck: PreflightCheck {
         return result
     }
 
-    /// Longhorn keeps the PDB of a node that has the only replica of a volume. Only Longhorn knows which node that is.
+    /// Warns that Longhorn may block a drain. Longhorn does not remove its PDB from a node that has the only replica of
+    /// a volume. Evenkeel cannot tell which nodes those are.
     private func longhornWarning() -> Finding? {
         let claims = cluster.volumes.values.filter { $0.onlyReplica == .anywhere }.map(\.claim)
         guard let first = claims.min(), !nodes.isEmpty else { return nil }

@@ -46,10 +46,12 @@ struct ReleaseChangesCheck: PreflightCheck {
         return result
     }
 
-    /// Assumes that a playbook handles each argument that its text mentions.
+    /// Whether the playbook takes care of a component argument, such as a removed flag. Evenkeel assumes so if the
+    /// playbook's text mentions the argument.
     private func isHandledByPlaybook(_ argument: String) -> Bool { context.playbook?.text.contains(argument) ?? false }
 
-    /// Reports all old etcd members as one obstacle. No other control-plane node may be upgraded before them.
+    /// Reports the etcd members that are too old for the new Kubernetes release, in one shared finding. If that finding
+    /// blocks the upgrade, the other control-plane nodes are blocked too.
     private func report(
         _ fact: ReleaseChange,
         onEtcdMembers affected: [Int],
@@ -68,10 +70,10 @@ struct ReleaseChangesCheck: PreflightCheck {
         }
     }
 
-    /// Finds an `--emulated-version` flag that names the current minor version, and so has no effect yet.
+    /// Reports an `--emulated-version` flag on the API servers that names their current minor version.
     ///
-    /// After the upgrade, the flag would keep the API servers older than the kubelets.
-    /// ``VersionSkewCheck`` reports a flag that already has an effect.
+    /// Such a flag has no effect yet. But after the upgrade, the API servers would still behave like the old version,
+    /// and the kubelets would be too new. ``VersionSkewCheck`` reports a flag that already has an effect.
     private func checkEmulationFlags(
         _ target: Version,
         on selectedServers: [Int],
@@ -89,7 +91,8 @@ struct ReleaseChangesCheck: PreflightCheck {
         let fix = LocalizableMessage(
             "use the playbook kubeadm-upgrade, which removes it; or " + EmulatedVersionFlags.removalFix
         )
-        // Without a playbook, it is unknown whether the upgrade removes the flag.
+        // Without a playbook, Evenkeel cannot know whether the upgrade removes the `--emulated-version` flag. So only
+        // warn.
         if context.playbook == nil {
             return result.add(Finding(rule: .versionNote, severity: .warning, message: message, fix: fix))
         }
@@ -101,7 +104,7 @@ struct ReleaseChangesCheck: PreflightCheck {
         }
     }
 
-    /// The kubeadm configuration names the flag without its dashes.
+    /// The name of the `--emulated-version` flag without the leading dashes, as the kubeadm configuration writes it.
     private static let emulationKey = String(ComponentArgument.emulatedVersion.dropFirst(2))
 
     private func blocksNodes(_ concern: UpgradeIssue) -> Bool {
@@ -119,9 +122,12 @@ struct ReleaseChangesCheck: PreflightCheck {
         return [node.kubeletVersion?.minor, server].compactMap(\.self).min()
     }
 
+    /// Adds findings for a problem that a Kubernetes release causes. A serious problem blocks the affected nodes.
+    ///
     /// - Parameters:
-    ///   - affected: The nodes that cannot be upgraded because of the concern.
-    ///   - isShared: True if several nodes have this concern. The suggested waiver then names the fact, not a node.
+    ///   - affected: The nodes that have the problem.
+    ///   - isShared: True if several nodes have the problem. The suggested waiver (the user's acceptance of the
+    ///     finding) then names the release change, and not a single node.
     private func report(
         _ concern: UpgradeIssue,
         on affected: [Int],
@@ -130,12 +136,14 @@ struct ReleaseChangesCheck: PreflightCheck {
     ) {
         let fact = concern.change
         let rule = Finding.Rule(fact)
-        // The node names are separate values in the message, so that the output can group equal findings.
+        // Mark the node names as separate parts of the message. The output can then group findings that differ only in
+        // the node name.
         var message = LocalizableMessage(
             stored: concern.message,
             naming: fact.affectsAllEtcdMembers ? [] : affected.map(nodeName)
         )
-        // A waiver in the plan of a trial upgrade also applies when the upgrade is finished.
+        // Check whether the user has accepted the problem with a waiver. An upgrade that can be rolled back has a test
+        // phase and a final phase. A waiver from the test phase also applies in the final phase.
         let isWaived = affected.allSatisfy {
             context.waivers.matchingWaiver(for: rule, [fact.subject, nodeName($0)]) != nil
         }
@@ -213,12 +221,14 @@ struct ReleaseChangesCheck: PreflightCheck {
 }
 
 extension PlanRequest {
-    /// The version of the components that will start. A trial has no target version, because its kubelets stay.
+    /// The Kubernetes version that the upgraded components will run. In the test phase of an upgrade that can be rolled
+    /// back, only the control plane is upgraded. `targetVersion` is then nil, so the version of `trialPhase` is used.
     fileprivate var targetRelease: Version? { targetVersion ?? (trialPhase?.kind == .trial ? trialPhase?.to : nil) }
 }
 
 extension Finding.Rule {
-    /// The rule under which a change in a Kubernetes release is reported and waived.
+    /// Chooses the finding rule for a change in a Kubernetes release. The user also names this rule to accept the
+    /// finding.
     package init(_ fact: ReleaseChange) {
         self =
             switch fact.kind {

@@ -9,7 +9,8 @@ struct ReplacementNodeCheck: PreflightCheck {
         var result = PreflightCheckResult()
         guard case .replace(_, let replacement?) = context.request.purpose else { return result }
         guard let index = context.indexed.nodeIndex[replacement] else {
-            // `UnknownNodeNameCheck` reports the reason.
+            // The replacement node does not exist. Block the nodes without a finding, because `UnknownNodeNameCheck`
+            // reports the unknown name.
             result.blockedNodes = nodes
             return result
         }
@@ -27,7 +28,8 @@ struct ReplacementNodeCheck: PreflightCheck {
                 )
             }
         } else if let evicted = cluster.podsEvictedByTaints(from: replacement).first {
-            // The replacement node gets the taints of the old node. A `NoExecute` taint evicts pods regardless of PDBs.
+            // The replacement node gets the taints of the old node. A `NoExecute` taint would evict pods from the
+            // replacement node regardless of PDBs, so block the replacement.
             for node in nodes {
                 result.add(
                     DrainObstacle(

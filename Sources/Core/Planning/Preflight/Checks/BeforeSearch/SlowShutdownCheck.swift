@@ -7,7 +7,8 @@ struct SlowShutdownCheck: PreflightCheck {
 
     /// The default of `terminationGracePeriodSeconds`.
     private static let defaultGracePeriod = 30
-    /// A grace period of this many seconds or more only means "never kill this pod". The RabbitMQ operator sets one.
+    /// A grace period of at least this many seconds is not a real shutdown time. It only means "never kill this pod".
+    /// The RabbitMQ operator sets such a grace period.
     private static let unlimitedGracePeriod = 86_400
 
     func run() -> PreflightCheckResult {
@@ -61,9 +62,10 @@ struct SlowShutdownCheck: PreflightCheck {
         )
     }
 
-    /// True if the replacement pod starts while this pod terminates.
+    /// True if the replacement pod starts while the old pod is still terminating.
     ///
-    /// The grace period is then only a limit for the last connections, as with the OpenShift router.
+    /// A long grace period then only gives open connections time to close, and the pod may end sooner. The OpenShift
+    /// router is an example.
     private func isReplacedMeanwhile(_ pod: Pod) -> Bool {
         pod.owner?.replacesAtOnce == true && cluster.volumes(of: pod).allSatisfy { !$0.attachesToOneNode }
     }
@@ -81,9 +83,11 @@ struct SlowShutdownCheck: PreflightCheck {
         )
     }
 
-    /// Adds up the grace periods of pods that keep their name, such as the pods of a StatefulSet.
+    /// Blocks the node if pods must terminate one after another, and the sum of their grace periods exceeds the drain
+    /// timeout.
     ///
-    /// Such a pod is recreated only after it has terminated. Until then, its budget blocks the next eviction.
+    /// This affects pods that keep their name, such as StatefulSet pods. Such a pod is recreated only after it has
+    /// terminated. Until then, its disruption limit, such as a PDB, blocks the next eviction.
     private func obstacles(forSequentialPods pods: [Int], on node: Int) -> [DrainObstacle] {
         var podsByLimit: [Int: [Int]] = [:]
         for pod in pods { context.ledger.forEachLimit(of: pod) { podsByLimit[$0, default: []].append(pod) } }
@@ -112,8 +116,10 @@ struct SlowShutdownCheck: PreflightCheck {
         }
     }
 
-    /// Nil if the node is NotReady, because no pod can terminate there.
-    /// Also nil if this run has cordoned the node, because its drain already waits for the pod.
+    /// Creates a blocking finding for a pod that is stuck in Terminating.
+    ///
+    /// Nil if the node is NotReady, because no pod can terminate on such a node. Also nil if the current run has
+    /// cordoned the node, because the drain is then already waiting for the pod.
     private func obstacle(forStuckPod pod: Pod, _ delay: Duration, on index: Int) -> DrainObstacle? {
         let node = context.indexed.node(index)
         guard node.ready, !node.unschedulable || node.cordonOwner == nil else { return nil }

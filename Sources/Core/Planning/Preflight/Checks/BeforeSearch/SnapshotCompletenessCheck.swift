@@ -36,13 +36,14 @@ struct SnapshotCompletenessCheck: PreflightCheck {
         )
     }
 
-    /// Names the namespaces whose pods are in a partial snapshot.
+    /// For a snapshot that has the pods of only some namespaces: the text that names those namespaces in a message.
     private var namespacesText: String {
         let names = Set(cluster.pods.map(\.id.namespace)).sorted()
         return names.count > 3 ? "\(names.count) namespaces" : names.map { "`\($0)`" }.joined(separator: " and ")
     }
 
-    /// Returns one finding for each kind of note, with the number of such notes.
+    /// Converts the warnings from reading the snapshot, such as duplicate objects, into findings. Warnings of the same
+    /// kind share one finding, which gives their number.
     private func findingsForSourceNotes() -> [Finding] {
         var groups: [(fix: LocalizableMessage, severity: Finding.Severity, text: LocalizableMessage, count: Int)] = []
         for source in cluster.notes {
@@ -84,7 +85,8 @@ extension Finding {
 }
 
 extension SnapshotWarning {
-    /// The fix and the severity of the note. Nil if the note is already reported as a missed check.
+    /// The advice for the user and the severity for this snapshot warning. Nil if another finding already reports the
+    /// problem, as a check that Evenkeel could not do.
     fileprivate var advice: (fix: LocalizableMessage, severity: Finding.Severity)? {
         switch self {
         case .unknownNode: ("take the nodes and the pods at the same moment", .warning)

@@ -7,7 +7,7 @@ struct UnknownControllerCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        // Few plans need the groups, and finding them reads every pod.
+        // Group the batch pods only on demand. Few plans need the groups, and grouping reads every pod of the cluster.
         lazy var batchGroups = context.batchPodsByGroup()
         for node in nodes {
             for (kind, pods) in podsByControllerKind(on: node).sorted(by: { $0.key < $1.key }) {
@@ -51,7 +51,8 @@ struct UnknownControllerCheck: PreflightCheck {
         return unknown
     }
 
-    /// A workflow or a build is often lost when its pod is evicted.
+    /// The advice for a batch pod: let the pod finish first. The work of a workflow or a build is often lost when its
+    /// pod is evicted.
     private var batchFix: LocalizableMessage {
         guard case .wait = context.waivers.policy.jobs else {
             return "wait until it has ended, or let the drain wait for it: --jobs wait:30m"
@@ -59,7 +60,8 @@ struct UnknownControllerCheck: PreflightCheck {
         return "nothing to do if it ends before the drain has waited as long as --jobs says"
     }
 
-    /// Batch pods that work together on several nodes usually need each other, as in distributed training.
+    /// Warns that evicting one batch pod may stop the other pods of its group, as in distributed training. Empty unless
+    /// the group runs on several nodes.
     private func groupWarning(for pod: Int, _ batchGroups: [WorkloadID: [Int]]) -> LocalizableMessage {
         guard let group = cluster.workGroup(of: context.indexed.pod(pod)), let pods = batchGroups[group],
             Set(pods.compactMap { context.indexed.initialNode[$0] }).count > 1

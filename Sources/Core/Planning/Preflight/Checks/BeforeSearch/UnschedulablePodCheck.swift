@@ -1,13 +1,15 @@
 import ClusterModel
 
-/// Finds pods that fit on no other node, even an empty one. Such a pod waits for its own node, or blocks that node.
+/// Finds pods that would fit on no other node, even if that node were empty. Such a pod either stays Pending until its
+/// own node is back, or blocks the drain of that node.
 struct UnschedulablePodCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        // This caches the first node that can hold a pod, by equivalence class.
+        // A cache of the first node on which a pod would fit if the node were empty. The key identifies a class of pods
+        // with equal requests and node requirements.
         var hosts: [Int32: Int?] = [:]
         for node in nodes {
             for pod in context.indexed.evictablePods[node]

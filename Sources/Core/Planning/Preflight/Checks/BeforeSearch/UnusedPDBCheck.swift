@@ -12,7 +12,8 @@ struct UnusedPDBCheck: PreflightCheck {
             by: \.id.namespace
         )
         for budget in context.ledger.emptyBudgets.map({ cluster.budgets[$0] }) {
-            // Some operators keep a PDB for pods that they label only when needed.
+            // Skip a PDB that a Kubernetes operator manages. Some operators add the selected label to pods only when
+            // needed, so an empty PDB is normal.
             if budget.managingOperator != nil { continue }
             let correction: LocalizableMessage = "correct its selector, or delete it"
             let owner = Self.likelyWorkload(of: budget, among: scaledToZero[budget.id.namespace, default: []])
@@ -30,7 +31,8 @@ struct UnusedPDBCheck: PreflightCheck {
         return result
     }
 
-    /// Returns a workload whose pods the PDB would select. Otherwise returns a workload whose pod labels are unknown.
+    /// Guesses for which workload with zero replicas the PDB is meant. Prefers a workload whose pod labels match the
+    /// PDB's selector. Otherwise returns a workload whose pod labels are unknown.
     private static func likelyWorkload(of budget: DisruptionBudget, among scaledToZero: [Workload]) -> WorkloadID? {
         let selected = scaledToZero.filter {
             $0.scaledToZeroLabels.map { budget.selector?.matches($0) ?? false } ?? false

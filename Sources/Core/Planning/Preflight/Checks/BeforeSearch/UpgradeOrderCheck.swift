@@ -1,4 +1,5 @@
-/// In an upgrade, blocks the other nodes while a node with an API server is blocked.
+/// In an upgrade, the API servers must be upgraded first. So if a node with an API server cannot be drained, this check
+/// blocks the nodes without an API server too.
 struct UpgradeOrderCheck: PreflightCheck {
     let context: PreflightContext
     let earlier: PreflightReport
@@ -16,7 +17,8 @@ struct UpgradeOrderCheck: PreflightCheck {
             context.indexed.isControlPlane($0) && blocked.contains($0) && !onlyWaiting.contains(nodeName($0))
         }
         let servers = causes.filter(context.indexed.servesAPI)
-        // The API servers may themselves wait for a node that runs only etcd.
+        // Choose the control-plane nodes to report as the cause. Usually these are API server nodes. But the API server
+        // nodes may be blocked only because a node that runs only etcd is blocked.
         let awaited = servers.isEmpty ? causes : servers
         result.holdBack(
             nodes.filter { !context.indexed.servesAPI($0) && !awaited.contains($0) },

@@ -73,8 +73,9 @@ struct VersionSkewCheck: PreflightCheck {
         }
     }
 
-    /// A cloud provider upgrades a virtual node only when its pod is recreated.
-    /// Until then, the node counts for the skew.
+    /// Warns about virtual nodes that will stay on an older minor version. A cloud provider upgrades a virtual node
+    /// only when the node's pod is recreated. Until then, the version skew policy still applies to the node's old
+    /// version.
     private func checkVirtualNodes(_ target: Version, into result: inout PreflightCheckResult) {
         for node in cluster.nodes where node.isVirtual {
             guard let version = node.kubeletVersion, target.hasLaterMinor(than: version) else { continue }
@@ -90,9 +91,11 @@ struct VersionSkewCheck: PreflightCheck {
         }
     }
 
-    /// For the kubelets, an API server with `--emulated-version` has that older version.
+    /// Blocks the upgrade if the target version is newer than the API server's `--emulated-version`. A kubelet must not
+    /// be newer than the emulated version.
     private func checkEmulatedVersion(_ target: Version, into result: inout PreflightCheckResult) {
-        // When a trial upgrade is confirmed, the step on the first control-plane node removes the flag.
+        // Skip this check when the user confirms an upgrade that could still be rolled back. The playbook then removes
+        // `--emulated-version` while it runs on the first control-plane node.
         if context.request.trialPhase?.kind == .confirm { return }
         guard let emulated = cluster.emulatedVersion, target.hasLaterMinor(than: emulated) else { return }
         for node in nodes {
@@ -108,7 +111,8 @@ struct VersionSkewCheck: PreflightCheck {
         }
     }
 
-    /// API servers may differ by one minor version at most, so the control plane cannot skip a minor version.
+    /// Blocks the upgrade of the API server nodes if they would skip a minor version. API servers may differ by one
+    /// minor version at most.
     private func checkServerSkew(_ servers: [Int], _ target: Version, into result: inout PreflightCheckResult) {
         for member in cluster.nodes.indices where context.indexed.servesAPI(member) {
             guard let version = cluster.apiVersion(on: cluster.nodes[member]) else {
@@ -142,7 +146,8 @@ struct VersionSkewCheck: PreflightCheck {
         }
     }
 
-    /// Finds kubelets, selected or not, that would be too old for the upgraded API servers. A patch upgrade has none.
+    /// Finds kubelets that would be too old for the upgraded API servers, also on nodes that are not part of the plan.
+    /// A patch upgrade is not checked, because it does not increase the version skew.
     private func checkOldKubelets(_ servers: [Int], _ target: Version, into result: inout PreflightCheckResult) {
         let upgradedServers = servers.filter { node in
             cluster.apiVersion(on: cluster.nodes[node]).map(target.hasLaterMinor) ?? true
@@ -179,7 +184,8 @@ struct VersionSkewCheck: PreflightCheck {
         }
     }
 
-    /// An old NotReady node blocks nothing, because its kubelet may never run again.
+    /// Creates the warning for a NotReady node whose kubelet will be too old for the API servers. Such a node does not
+    /// block the upgrade, because its kubelet may never run again.
     private func warning(forOldNotReadyNode node: Int, _ newest: Version) -> Finding {
         let version: LocalizableMessage =
             cluster.nodes[node].kubeletVersion.map { "its kubelet \($0)" } ?? "its kubelet"
@@ -204,10 +210,11 @@ struct VersionSkewCheck: PreflightCheck {
         )
     }
 
-    /// A kubelet must not be newer than the oldest API server. The workers are upgraded after the selected servers.
+    /// Blocks the workers if their kubelets would become newer than the oldest API server. Assumes that the API server
+    /// nodes in `servers` are upgraded before the workers.
     private func checkWorkers(_ servers: [Int], _ target: Version, into result: inout PreflightCheckResult) {
         let oldest = (serverVersions(except: Set(servers)) + (servers.isEmpty ? [] : [target])).min()
-        // If no version of an API server is known, the newest kubelet gives a lower bound for it.
+        // If no API server version is known, assume that the API server is at least as new as the newest kubelet.
         let known = oldest ?? cluster.nodes.compactMap(\.kubeletVersion).max()
         if let known, !target.hasLaterMinor(than: known) { return }
         let why: LocalizableMessage =
@@ -234,9 +241,9 @@ struct VersionSkewCheck: PreflightCheck {
         return "upgrade the control plane \(toMinor), or choose its nodes too"
     }
 
-    /// Returns the versions of the API servers that are not upgraded.
+    /// Returns the versions of the API servers, except those on the `upgraded` nodes.
     ///
-    /// The version that the cluster reports counts only if no API server is upgraded.
+    /// If `upgraded` is empty, the result also includes the server version that the Kubernetes API reports.
     private func serverVersions(except upgraded: Set<Int>) -> [Version] {
         let members = cluster.nodes.indices.filter { context.indexed.servesAPI($0) && !upgraded.contains($0) }
         let reported = upgraded.isEmpty ? cluster.serverVersion : nil
