@@ -17,7 +17,7 @@ extension ECSCluster: ClusterBackend {
     package func identity() async throws -> String? { try await describe().clusterArn }
     package func isReady() async throws -> Bool { try await describe().status == "ACTIVE" }
 
-    // MARK: Following
+    // MARK: Watching
 
     package func snapshot() async throws -> Cluster { ECSSnapshotBuilder(state: try await state()).cluster() }
 
@@ -27,7 +27,7 @@ extension ECSCluster: ClusterBackend {
         return AsyncThrowingStream { try await polling.next { try await self.snapshot() } }
     }
 
-    // MARK: Out and back
+    // MARK: Draining and uncordoning
 
     package func cordon(node: String, owner: String) async throws -> CordonOutcome {
         guard let host = try await instance(node) else { return .gone }

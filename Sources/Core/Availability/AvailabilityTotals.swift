@@ -120,7 +120,7 @@ package struct AvailabilityTotals: Hashable, Sendable {
     }
 }
 
-// MARK: - What follows from the sums; nil where there is nothing to divide by
+// MARK: - Ratios and averages; nil if the divisor is zero
 
 extension AvailabilityTotals {
     package var unplannedDown: Duration { down - plannedDown }

@@ -39,17 +39,17 @@ enum NodeAction {
         // swift-format-ignore
         let actions: [NodeAction] =
             switch (progress.phase, hasBegun: !progress.isUntouched) {
-            //                         goOn       pause      stop       stopSoon   abort
-            case (.admitted, _):      [.drain,    .release,  .release,  .release,  .rollBack]
-            case (.draining, false):  [.drain,    .release,  .release,  .release,  .rollBack]
-            case (.draining, true):   [.drain,    .idle,     .idle,     .idle,     .rollBack]
-            case (.inMaintenance, false): [.runStep,  .release,  .release,  .release,  .rollBack]
-            case (.inMaintenance, true):  [.runStep,  .idle,     .runStep,  .idle,     .rollBack]
-            case (.verifying, _):     [.verify,   .verify,   .verify,   .verify,   .rollBack]
-            case (.returning, _):     [.finish, .finish, .finish, .finish, .rollBack]
-            case (.failed, _):        [.cleanUp,   .cleanUp,   .cleanUp,   .cleanUp,   .rollBack]
+            //                             normal    pause     stop      stopSoon  abort
+            case (.admitted, _):          [.drain,   .release, .release, .release, .rollBack]
+            case (.draining, false):      [.drain,   .release, .release, .release, .rollBack]
+            case (.draining, true):       [.drain,   .idle,    .idle,    .idle,    .rollBack]
+            case (.inMaintenance, false): [.runStep, .release, .release, .release, .rollBack]
+            case (.inMaintenance, true):  [.runStep, .idle,    .runStep, .idle,    .rollBack]
+            case (.verifying, _):         [.verify,  .verify,  .verify,  .verify,  .rollBack]
+            case (.returning, _):         [.finish,  .finish,  .finish,  .finish,  .rollBack]
+            case (.failed, _):            [.cleanUp, .cleanUp, .cleanUp, .cleanUp, .rollBack]
             case (.pending, _), (.returned, _), (.recovered, _), (.skipped, _):
-                                      [.idle,     .idle,     .idle,     .idle,     .rollBack]
+                                          [.idle,    .idle,    .idle,    .idle,    .rollBack]
             }
         return actions[mode.rawValue]
     }

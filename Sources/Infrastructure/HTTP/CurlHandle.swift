@@ -121,7 +121,7 @@ final class CurlHandle {
         }
     }
 
-    // MARK: Bytes
+    // MARK: Request and response data
 
     private func installCallbacks() {
         evenkeel_curl_keep_sockets(curl)
@@ -158,7 +158,7 @@ final class CurlHandle {
         evenkeel_curl_send_once(curl)
     }
 
-    // MARK: The end
+    // MARK: Finishing
 
     /// Converts libcurl's result code for the finished transfer to success or to an `HTTPError`.
     func finish(_ result: CURLcode) -> Result<Void, any Error> {

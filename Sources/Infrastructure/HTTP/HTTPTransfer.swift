@@ -117,7 +117,7 @@ final class HTTPTransfer: Sendable {
         }
     }
 
-    // MARK: In the task
+    // MARK: In the calling task
 
     var certificate: String? { state.withLock(\.certificate) }
 

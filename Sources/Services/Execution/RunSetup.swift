@@ -10,7 +10,7 @@ package struct RunSetup: Sendable {
     package var jobs: [String: NodePlaybookTask]
     /// The time after which the Lease expires unless it is renewed.
     package var leaseDuration: Duration
-    /// The user and the process that start or resume the run. They are written to the journal in a `takenUp` event. If
+    /// The user and the process that start or resume the run. They are written to the journal in a `sessionStarted` event. If
     /// nil, no such event is written.
     package var session: RunSession?
     /// True to abort the run instead of continuing it.

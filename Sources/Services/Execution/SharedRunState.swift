@@ -173,7 +173,7 @@ extension RunEvent {
 
     fileprivate var isAdmission: Bool { if case .waveAdmitted = self { true } else { false } }
 
-    /// Saves space in a `takenUp` event, which lists the playbook steps of each node. If all nodes have the same steps,
+    /// Saves space in a `sessionStarted` event, which lists the playbook steps of each node. If all nodes have the same steps,
     /// the node names are removed from the event. The names can be restored from the stored waves.
     fileprivate mutating func dropNodeNames(_ all: [String]) {
         guard case .sessionStarted(var session) = self, session.steps.count == 1, session.steps[0].nodes == all else {

@@ -8,7 +8,7 @@ extension SiteAgent {
     func planFile(_ serial: Int) -> String { "\(folder)/order-\(serial).json" }
     private func filesFolder(_ serial: Int) -> String { "\(folder)/files-\(serial)" }
 
-    // MARK: Before an order is taken
+    // MARK: Checks before an order is accepted
 
     /// Unpacks the files that came with an order (a signed instruction for the agent), and uploads them to the nodes.
     /// Each file is first verified against the signed text. No node is drained at this point, and the method is safe to
@@ -69,7 +69,7 @@ extension SiteAgent {
         do { return try LoadedPlan(text: text, named: "its plan") } catch { throw AgentOrderRejectedError("\(error)") }
     }
 
-    // MARK: Following
+    // MARK: Watching
 
     /// Executes an accepted order (a signed instruction for the agent), such as an order to run a plan or to pause a
     /// run.

@@ -27,7 +27,7 @@ struct RunTimeSpan {
         var followsTakeUp = false
         for entry in events {
             let isTakenUp = if case .sessionStarted = entry.event { true } else { false }
-            // A process that resumes the run records two events: `takenUp`, and then `resumed`. Count only one pause
+            // A process that resumes the run records two events: `sessionStarted`, and then `resumed`. Count only one pause
             // for both events.
             if isTakenUp || entry.event == .resumed && !followsTakeUp {
                 pauses.append(max(lastSeen, Self.lastSampleTime(samples, before: entry.at) ?? lastSeen))

@@ -107,7 +107,7 @@ extension HealthDatabase: ProbeLog {
         }
     }
 
-    // MARK: Promises
+    // MARK: Objectives
 
     /// Stores the service level objectives from the settings, unless newer ones are already stored.
     package func save(objectives text: String, at instant: Instant) async throws {

@@ -164,7 +164,7 @@ package struct JournaledPendingEffect: Hashable, Sendable {
     package var effect: RunEffect
 }
 
-// MARK: - Beyond the port
+// MARK: - Queries that `RunJournal` does not have
 
 extension SQLiteJournal {
     /// Returns the actions that a run recorded before it performed them, in the order in which they were written. Used

@@ -92,7 +92,7 @@ package final class SQLiteJournal: Sendable {
     }
 }
 
-// MARK: - Access with errors in our words
+// MARK: - Database access with user errors
 
 extension SQLiteJournal {
     /// Writes in one synced transaction. The write completes even if the calling task is cancelled.

@@ -2,7 +2,7 @@ import ClusterModel
 import Planning
 import Testing
 
-// MARK: - What is asked for
+// MARK: - The plan request
 
 extension PlanCase {
     func only(_ nodes: String...) -> PlanCase { requesting { $0.campaign.nodeNames = nodes } }
@@ -139,7 +139,7 @@ extension Finding {
     fileprivate func says(_ words: String, _ advice: String) -> Bool { message.isLike(words) && fix.isLike(advice) }
 }
 
-// MARK: - What the verifier finds by itself
+// MARK: - Violations
 
 extension PlanCase {
     func modifyingPlan(_ change: @escaping @Sendable (inout Plan) -> Void) -> PlanCase {

@@ -94,7 +94,7 @@ extension EndToEndTests {
             }
         }
 
-        // MARK: Colleagues
+        // MARK: Other users
 
         /// Scales the workloads to two replicas, so that their anti-affinity can be met with up to two nodes missing.
         private func withSpareCapacity(_ body: (SSHClusterFixture) async throws -> Void) async throws {

@@ -90,7 +90,7 @@ extension EndToEndTests {
             }
         }
 
-        // MARK: A step that hangs, which a person ends by typing what the screen says and nothing else
+        // MARK: The user ends a hanging step with the commands that the screen shows
 
         /// Runs `body` with twelve nodes. On one node, the step hangs until the file `repaired` exists.
         private func withHangingNode(_ body: (SSHClusterFixture) async throws -> Void) async throws {

@@ -167,7 +167,7 @@ struct RunExecutorTests {
         #expect(evictions == ["evict data/pg-0", "evict data/pg-1"])
     }
 
-    // MARK: A person lets the run do without a node
+    // MARK: The user skips a node
 
     @Test(arguments: [true, false])
     func `skipping a node ends its hanging step, and the other nodes continue`(endsWhenTold: Bool) async throws {

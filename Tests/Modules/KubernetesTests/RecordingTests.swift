@@ -42,7 +42,7 @@ struct RecordingTests {
         Issue.record("recorded: read the difference")
     }
 
-    // MARK: Where an answer goes
+    // MARK: Decoding a response
 
     private static func outcome(of exchange: RecordedAPIExchange) async throws -> String {
         do { return try await replay(exchange) } catch let error as ClusterAPIError { return describe(error) }
@@ -133,7 +133,7 @@ struct RecordingTests {
         return "\(describe(failure.error))\(failure.isRetryable ? ", may pass" : "")\(wait)"
     }
 
-    // MARK: In words
+    // MARK: Descriptions
 
     private static func describe(_ node: Node) -> String {
         let taints = node.taints.map { "\($0.key):\($0.effect.rawValue)" }.joined(separator: ",")

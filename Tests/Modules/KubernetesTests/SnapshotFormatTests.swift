@@ -56,7 +56,7 @@ struct SnapshotFormatTests {
         return try (value as? [Any] ?? []).map { "\(space)-\(try nested($0))" }.joined()
     }
 
-    // MARK: Packing
+    // MARK: Compression
 
     private static func tar(_ files: [(name: String, bytes: [UInt8])]) -> [UInt8] {
         var archive: [UInt8] = []

@@ -9,7 +9,7 @@ import Testing
 @testable import NodeAccess
 
 @Suite struct ConnectionTests {
-    // MARK: Reaching
+    // MARK: Connecting
 
     @Test func `one login serves all steps of a node, and a closed shell stays closed`() async throws {
         try await SSHTestNode.run { node in
@@ -81,7 +81,7 @@ import Testing
         }
     }
 
-    // MARK: Breaking
+    // MARK: Lost connections
 
     private static let lost = "the connection was lost; the script may have run, or may still run"
 

@@ -127,7 +127,7 @@ import Testing
         }
     }
 
-    // MARK: Foreign text and secrets
+    // MARK: Untrusted text and secrets
 
     private static let hostile = [
         "plain", "", " leading and trailing ", "it's", "\"double\"", "a\nb\n", "\n", "$(touch ~/ran)", "`touch ~/ran`",

@@ -5,7 +5,7 @@ import Reporting
 import Rollout
 import Testing
 
-/// The figures of the complete `PeriodFixture` are checked in `GoldenFile/period.json`.
+/// The figures of the complete `PeriodFixture` are checked in `Golden/period.json`.
 struct PeriodReportTests {
     @Test func `a report about one node has only that node's figures, also for each run`() throws {
         let report = PeriodFixture.report(about: .node("worker-2"))

@@ -103,7 +103,7 @@ struct PlannedOutageTests {
         #expect(down((-50_000, 3, 3), (2, 2, 3), (2000, 0, 3), (2060, 2, 3), then: later) == [0, 60])
     }
 
-    // MARK: Runs write down which pods they move, and not whose they are
+    // MARK: Evicted pods whose workload the journal does not name
 
     private static let long = String(repeating: "a", count: 58)
     private static let moves: [([String], String, String?)] = [

@@ -61,7 +61,7 @@ struct RunReportTests {
         #expect(lines.contains { $0.contains("1 workload was down before the first cordon") })
     }
 
-    // MARK: Nobody is told that something was done that was not
+    // MARK: Unfinished work is not reported as done
 
     /// A run with two nodes, of which the second is skipped.
     private func skipping(because reason: NodeSkipReason = .cordoned(by: nil)) -> TestJournal {

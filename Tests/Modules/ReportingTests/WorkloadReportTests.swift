@@ -74,7 +74,7 @@ struct WorkloadReportTests {
         #expect(workload.secondsBelowBudget == 4 && workload.secondsDown == 0 && workload.outages == 0)
     }
 
-    // MARK: Time that nobody looked at
+    // MARK: Unobserved time
 
     /// Returns the seconds down, the seconds unobserved, and the number of outages.
     private func sums(_ script: TestJournal.TimedEvents, web health: TestJournal.HealthyPodCounts) throws -> [Double] {

@@ -185,7 +185,7 @@ import Testing
         #expect(errorMessage("CanonicalizeFallbackLocal no\n" + text)?.contains("a: is in none of") == true)
     }
 
-    // MARK: The way
+    // MARK: Proxies and jump hosts
 
     private func route(_ text: String, to name: String) throws -> [String] {
         let config = try config(text)

@@ -7,7 +7,7 @@ import Testing
 @testable import SSH
 
 @Suite struct SSHConnectionTests {
-    // MARK: Reaching
+    // MARK: Connecting
 
     @Test func `a name is resolved, a closed port refuses, and an unknown name is unreachable`() async throws {
         for host in ["127.0.0.1", "localhost"] {
@@ -95,7 +95,7 @@ import Testing
         }
     }
 
-    // MARK: Trusting
+    // MARK: Host keys
 
     /// Runs with libssh2, and with the `ssh` program if libssh2 lacks the cipher.
     @Test(arguments: ["", "Ciphers chacha20-poly1305@openssh.com"])

@@ -7,7 +7,7 @@ struct JournalTests {
     private let site = TemporaryStateFolder()
 
     @Test func `every kind of event is read back unchanged, in the order of writing`() async throws {
-        // Count the distinct cases: `stepFinished` and `takenUp` have two examples each.
+        // Count the distinct cases: `stepFinished` and `sessionStarted` have two examples each.
         #expect(Set(JournalExamples.events.map { event in "\(event)".prefix { $0 != "(" } }).count == 36)
         let journal = try await site.begun()
         // The timestamps decrease, to show that entries are ordered by writing and not by time.

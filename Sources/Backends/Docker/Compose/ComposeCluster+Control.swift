@@ -22,7 +22,7 @@ extension ComposeCluster: ClusterBackend {
     package func isReady() async throws -> Bool { lastStates.contains(where: \.isReachable) }
     package func evictionDelays(on node: String) async throws -> [String] { [] }
 
-    // MARK: Following
+    // MARK: Watching
 
     package func snapshot() async throws -> Cluster {
         // Ignore errors of this load balancer check. If the load balancer is unreachable, the error is reported later,
@@ -66,7 +66,7 @@ extension ComposeCluster: ClusterBackend {
         }
     }
 
-    // MARK: Out and back
+    // MARK: Draining and uncordoning
 
     /// Records which containers run on the host, so that they can be restored later. Then tells the load balancer to
     /// send no new traffic to the host.

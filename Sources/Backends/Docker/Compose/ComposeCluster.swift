@@ -60,7 +60,7 @@ package final class ComposeCluster: Sendable {
 
     func client(_ host: String) -> ComposeHostClient? { clients.first { $0.name == host } }
 
-    // MARK: Looking
+    // MARK: Reading
 
     /// Polls all hosts concurrently.
     func refreshAll() async -> [ComposeHostState] {

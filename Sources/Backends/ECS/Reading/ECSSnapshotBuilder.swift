@@ -104,7 +104,7 @@ struct ECSSnapshotBuilder {
         return !providers.isEmpty && providers.allSatisfy { $0.hasPrefix("FARGATE") }
     }
 
-    // MARK: What people should know
+    // MARK: Warnings
 
     private func notes(_ services: [String: ECSServiceMapper]) -> [SnapshotWarning] {
         var notes = interfaceNotes + scalingNotes

@@ -103,7 +103,7 @@ package struct CredentialPlugin: Sendable, Hashable {
     }
 }
 
-// MARK: What it is given
+// MARK: The plugin's input
 
 extension CredentialPlugin {
     private var fullEnvironment: Environment {
@@ -127,7 +127,7 @@ extension CredentialPlugin {
     }
 }
 
-// MARK: What it says
+// MARK: The plugin's output
 
 extension CredentialPlugin {
     /// True if this line of the plugin's output asks the user to log in, in a browser or with a device code.

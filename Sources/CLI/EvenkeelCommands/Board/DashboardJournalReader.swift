@@ -72,7 +72,7 @@ actor DashboardJournalReader {
         return DisplayedRun(history: RunHistory(record, plan), bars: NodeGanttBars(of: plan))
     }
 
-    // MARK: What is shown
+    // MARK: The dashboard's state
 
     func state() async throws -> DashboardState {
         let following = try await current()
@@ -118,7 +118,7 @@ actor DashboardJournalReader {
         )
     }
 
-    // MARK: Reading on
+    // MARK: Reading new events
 
     private func current() async throws -> DisplayedRun {
         if followedRun == nil { try await open() }

@@ -41,7 +41,7 @@ struct RunStatusRenderer {
         return Array(parts.filter { !$0.isEmpty }.joined(separator: [""]))
     }
 
-    // MARK: The verdict
+    // MARK: The summary line
 
     private var verdict: [String] {
         let (word, textStyle) = report.state.label
@@ -115,7 +115,7 @@ struct RunStatusRenderer {
         return "and \(parts.map { "\($0.0) \($0.1)" }.joined(separator: ", ")) (--verbose lists them)"
     }
 
-    // MARK: What somebody has to do
+    // MARK: Actions for the user
 
     private var actionItems: [[String]] {
         var needs: [[String]] = []

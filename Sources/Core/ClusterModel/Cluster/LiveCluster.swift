@@ -95,7 +95,7 @@ package struct LiveCluster: Sendable {
     }
 }
 
-// MARK: - Questions
+// MARK: - Queries
 
 extension LiveCluster {
     /// The cluster's nodes, sorted by name.

@@ -73,7 +73,7 @@ extension ExternalMaintenance {
     }
 }
 
-// MARK: What signs are made of
+// MARK: Parts of a marker
 
 extension ExternalMaintenance {
     /// Whether another tool uses this label, taint, annotation or condition key to show that it works on a node.

@@ -160,7 +160,7 @@ final class IndexedCluster: Sendable {
     var nodeBoundLoad: ResourceAmountMatrix { initial.nodeBoundLoad }
 }
 
-// MARK: Room that is kept for pods without a place
+// MARK: Capacity that is reserved for Pending pods
 
 extension IndexedCluster {
     /// The amount that the scheduler reserves on the node for Pending pods that have it as `nominatedNodeName`. Counts

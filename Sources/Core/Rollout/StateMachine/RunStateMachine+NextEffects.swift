@@ -70,7 +70,7 @@ extension RunStateMachine {
         return [.record(.halted(reason: "all other nodes are done, but \(first.key): \(reason)\(others)"))]
     }
 
-    // MARK: A wave's beginning and end
+    // MARK: Starting and finishing a wave
 
     private mutating func awaitProof(of wave: Wave) -> [RunEffect] {
         if let cluster, let skip = skips(in: wave, cluster) { return skip }
@@ -153,7 +153,7 @@ extension RunStateMachine {
         return present < wanted ? (workload, present, wanted) : nil
     }
 
-    // MARK: A node's way
+    // MARK: The phases of a node
 
     /// Returns the effects to perform for the node now.
     ///

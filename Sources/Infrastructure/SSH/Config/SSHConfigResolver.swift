@@ -208,7 +208,7 @@ struct SSHConfigResolver {
         return tokens(host: host, keyAlias: first(.hostKeyAlias) ?? host)
     }
 
-    // MARK: What is known so far
+    // MARK: Values that are resolved so far
 
     func first(_ option: SSHConfigOption) -> String? { values[option]?.first }
     func isOn(_ option: SSHConfigOption) -> Bool? {

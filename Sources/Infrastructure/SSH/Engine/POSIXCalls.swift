@@ -159,7 +159,7 @@ extension POSIXCalls {
     }
 }
 
-// MARK: - Surroundings
+// MARK: - Environment
 
 extension POSIXCalls {
     static func environmentVariable(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }

@@ -56,7 +56,7 @@ final class SSHByteStream: SSHChannelOperation {
     var isFinished: Bool { consumer == nil }
     var isFull: Bool { outgoingBytes >= Self.highWaterMark }
 
-    // MARK: The owner's side
+    // MARK: Called by the stream's owner
 
     func write(_ bytes: ByteBuffer) {
         guard !isFinished, bytes.readableBytes > 0 else { return }
@@ -99,7 +99,7 @@ final class SSHByteStream: SSHChannelOperation {
         consumer.streamEnded(error)
     }
 
-    // MARK: The session's side
+    // MARK: Called by the SSH session
 
     func open(on session: any SSHChannelProvider) -> ChannelOpenResult {
         switch stage {

@@ -64,7 +64,7 @@ final class SSHSessionDriver: SSHTransportDelegate {
         closed.succeed()
     }
 
-    // MARK: Work
+    // MARK: Operations
 
     /// Queues a setup operation, such as the handshake or a login. Closes the connection if the operation takes longer
     /// than `limit`.
@@ -127,7 +127,7 @@ final class SSHSessionDriver: SSHTransportDelegate {
     /// operation ends.
     var isOpening: Bool { !setup.isEmpty || jobs.isOpening }
 
-    // MARK: The drive
+    // MARK: Calling libssh2
 
     /// Advances the handshake, the login, and all commands and streams as far as possible. A callback may call this
     /// method while it is already running. Such a nested call returns at once, and the outer call makes one more pass.

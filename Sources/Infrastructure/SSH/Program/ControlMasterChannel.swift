@@ -130,7 +130,7 @@ struct ControlMasterChannel: SessionChannel {
         return .done(())
     }
 
-    // MARK: The end
+    // MARK: Finishing
 
     func waitUntilClosed() -> NonBlockingResult<Void> {
         session.receive()

@@ -38,7 +38,7 @@ final class OpenSSHRelay: SSHTransportDelegate {
         ended = loop.makePromise()
     }
 
-    // MARK: The server's side
+    // MARK: The connection to the server
 
     func append(_ bytes: ByteBuffer) {
         handshakeParser.append(bytes)
@@ -74,7 +74,7 @@ final class OpenSSHRelay: SSHTransportDelegate {
         if let program { program.close(promise: nil) } else { end() }
     }
 
-    // MARK: The program's side
+    // MARK: The connection to the `ssh` program
 
     /// Starts `ssh` and waits until it has logged in.
     func logIn(_ command: String, master: String, _ timeouts: SSHTimeouts, _ promise: EventLoopPromise<Void>) {

@@ -162,6 +162,6 @@ extension RunSummary {
 }
 
 extension RunEvent {
-    /// The user and the process that started or resumed the run, from a `takenUp` event. Nil for other events.
+    /// The user and the process that started or resumed the run, from a `sessionStarted` event. Nil for other events.
     package var session: RunSession? { if case .sessionStarted(let session) = self { session } else { nil } }
 }

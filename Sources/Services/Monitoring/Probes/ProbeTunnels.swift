@@ -78,7 +78,7 @@ package actor ProbeTunnels {
         await shell.close()
     }
 
-    // MARK: Web
+    // MARK: HTTP
 
     private func runHTTPProbe(
         _ text: String,

@@ -97,7 +97,7 @@ package final class EtcdQuorumCheck: QuorumChecker {
     }
 }
 
-// MARK: What the answers mean
+// MARK: Evaluating the responses
 
 extension EtcdQuorumCheck {
     private static func failures(_ answers: [String: EtcdQueryResult]) -> [(node: String, why: String)] {

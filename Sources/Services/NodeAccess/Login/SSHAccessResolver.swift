@@ -138,7 +138,7 @@ package struct SSHAccessResolver: Sendable {
         return hosts.values.compactMap(\.resolved.connectTimeout).max() ?? settings.ssh.connectTimeout
     }
 
-    // MARK: Servers on the way
+    // MARK: Jump hosts
 
     private func nodeRoute(
         _ entry: Entry,

@@ -25,7 +25,7 @@ package struct HTMLPageContext: Sendable {
         )
     }
 
-    // MARK: Words
+    // MARK: Text
 
     /// Translates a fixed English text of the page into the page's language.
     package func localize(_ english: String) -> String { language.localize(english) }
@@ -46,7 +46,7 @@ package struct HTMLPageContext: Sendable {
     /// Marks a name so that browsers do not translate it.
     package func untranslated(_ text: String) -> HTMLMarkup { "<span translate=\"no\">\(text)</span>" }
 
-    // MARK: Figures that a program can compare with the JSON
+    // MARK: Numbers that also appear in the JSON report
 
     /// Renders a number of the report as a `<data>` element. The attributes contain the exact value, and the number's
     /// path in the report's JSON data.

@@ -85,7 +85,7 @@ package struct PlanSimulator: Sendable {
     }
 }
 
-// MARK: If a node dies
+// MARK: Node failures
 
 /// The result of simulating that one node fails unexpectedly during the run. The simulation is repeated with different
 /// nodes and failure times.
@@ -172,7 +172,7 @@ extension PlanSimulator {
     }
 }
 
-// MARK: What would help
+// MARK: Suggestions
 
 /// A change that may improve the plan, such as one more node. Includes the results of repeating the simulated runs with
 /// this change.

@@ -52,7 +52,7 @@ package struct SimulatedCluster: Sendable {
         for (node, seconds) in times.deletions { clock.schedule(.deleted(node: node), at: Self.instant(seconds)) }
     }
 
-    // MARK: What others see
+    // MARK: Observable state
 
     package func pod(_ uid: String) -> Int? { podNumbers[uid] }
 
@@ -80,7 +80,7 @@ package struct SimulatedCluster: Sendable {
         returns.append(now)
     }
 
-    // MARK: Pods that leave
+    // MARK: Evicted pods
 
     /// Evicts a pod.
     ///
@@ -171,7 +171,7 @@ package struct SimulatedCluster: Sendable {
         }
     }
 
-    // MARK: Pods that come
+    // MARK: Replacement pods
 
     mutating func schedulePendingPods() {
         let before = pending.count
@@ -204,7 +204,7 @@ package struct SimulatedCluster: Sendable {
         changes.append(.budget(budgets[budget].apiObject))
     }
 
-    // MARK: Their budgets
+    // MARK: Disruption budgets
 
     private mutating func markUnavailable(_ pod: Int) {
         guard missing.insert(pod).inserted else { return }

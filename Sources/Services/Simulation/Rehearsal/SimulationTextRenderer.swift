@@ -152,7 +152,7 @@ package struct SimulationTextRenderer {
             + ["See one run:  \(command) --show-run \(runNumber)"]
     }
 
-    // MARK: Words
+    // MARK: Text
 
     private func lines(_ table: TextTable) -> [String] {
         table.render(width: width, color: usesColor).split(separator: "\n").map { "  \($0)" }

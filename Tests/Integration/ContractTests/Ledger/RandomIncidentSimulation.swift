@@ -107,7 +107,7 @@ struct RandomIncidentSimulation {
 
     func zone(of node: String) -> String { zones[node, default: ""] }
 
-    // MARK: Mishaps
+    // MARK: Incidents
 
     private static let budgets = "/apis/policy/v1/namespaces/shop/poddisruptionbudgets"
 

@@ -116,7 +116,7 @@ struct MaintenanceRuleChecker {
         (changedAt, restsUntil, windows.patchedNodes) = (now, [:], [])
     }
 
-    // MARK: Processes and their work
+    // MARK: Processes
 
     /// - Parameter window: the window of the process. Nil to use the window of its entry.
     mutating func noteStart(

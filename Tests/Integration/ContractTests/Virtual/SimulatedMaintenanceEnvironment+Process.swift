@@ -89,7 +89,7 @@ extension SimulatedMaintenanceEnvironment {
         feed([.recorded(.halted(reason: "the API does not answer", code: .clusterUnreachable))])
     }
 
-    // MARK: The process at work
+    // MARK: The running process
 
     private func node(_ name: String) -> Node {
         var node = Node(name: name, allocatable: ResourceAmounts(cpu: 4000, pods: 10))

@@ -219,7 +219,7 @@ struct VirtualTimeRun {
         take(machine.handle(.recorded(event), at: cluster.now))
     }
 
-    // MARK: Deeds
+    // MARK: Actions
 
     private mutating func perform(_ effect: RunEffect) -> [RunEvent] {
         switch effect {
@@ -339,7 +339,7 @@ struct VirtualTimeRun {
         }
     }
 
-    // MARK: What is left
+    // MARK: The final state
 
     /// The owner annotation of each cordoned node. The value is empty if there is no annotation.
     var cordons: [String: String] {

@@ -29,7 +29,7 @@ extension ClusterFixture {
         return await server.withCluster { $0.handle(request, now: $0.now).json } ?? .null
     }
 
-    // MARK: What others see
+    // MARK: Observable state
 
     func node(_ name: String) async -> FakeAPIJSONValue { await send("GET", "/api/v1/nodes/\(name)") }
     func nodes() async -> [FakeAPIJSONValue] { await server.withCluster { $0.objects(.node).map(\.object) } }
@@ -67,7 +67,7 @@ extension ClusterFixture {
         }
     }
 
-    // MARK: What others do
+    // MARK: Changes by other clients
 
     func patch(_ node: String, _ json: FakeAPIJSONValue) async { await send("PATCH", "/api/v1/nodes/\(node)", json) }
     func annotate(_ node: String, _ json: FakeAPIJSONValue) async {

@@ -145,7 +145,7 @@ struct SSHClusterFixture: ClusterFixture {
         try scratch.write("TOKEN=\(value)\n", to: "secrets", mode: 0o600)
     }
 
-    // MARK: What came of it
+    // MARK: Results
 
     /// The sorted names of the maintained nodes, with one entry for each execution of the step.
     var maintainedNodes: [String] { scratch.lines("serviced").sorted() }

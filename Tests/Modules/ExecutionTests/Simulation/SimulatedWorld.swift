@@ -159,7 +159,7 @@ struct JournalLine {
     var intent: RunEffect?
 }
 
-// MARK: - Trouble
+// MARK: - Incidents
 
 /// An action of another user, or a fault, during a run. Nodes and apps are given by their index in the cluster.
 enum ExternalEvent {

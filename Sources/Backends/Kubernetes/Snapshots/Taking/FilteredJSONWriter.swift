@@ -86,7 +86,7 @@ struct FilteredJSONWriter {
     }
 }
 
-// MARK: Values with parts
+// MARK: Objects and arrays
 
 extension FilteredJSONWriter {
     private mutating func copyObject(

@@ -66,7 +66,7 @@ package struct KubernetesSnapshot: PortableSnapshot {
     }
 }
 
-// MARK: What is no object
+// MARK: Data that is not a Kubernetes object
 
 extension KubernetesSnapshot {
     /// Returns the JSON fields that the snapshot's `List` has before `items`, such as the server version.

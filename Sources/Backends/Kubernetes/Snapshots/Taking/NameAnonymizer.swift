@@ -77,7 +77,7 @@ final class NameAnonymizer {
     }
 }
 
-// MARK: Names with a place
+// MARK: Names that contain a location
 
 extension NameAnonymizer {
     /// Anonymizes a label, taint or topology key. Keys that Kubernetes and common tools define are kept.
