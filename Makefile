@@ -101,12 +101,12 @@ conformance: setup ## Run many random cases, and test against real Kubernetes co
 	@# Docker engines need root.
 	[ "$$(id -u)" != 0 ] || Tests/Lab/swarm.sh run -- $(RUN_TESTS) --filter RealSwarmTests
 	[ "$$(id -u)" != 0 ] || Tests/Lab/swarm.sh run --workers 3 -- \
-	  $(CURDIR)/Tests/Lab/swarm-campaign.sh $(CURDIR)/.build/debug/evenkeel 30
+	  $(CURDIR)/Tests/Lab/swarm-run.sh $(CURDIR)/.build/debug/evenkeel 30
 	[ "$$(id -u)" != 0 ] || Tests/Lab/swarm.sh run -- \
 	  $(CURDIR)/Tests/Lab/swarm-faults.sh $(CURDIR)/.build/debug/evenkeel
 	[ "$$(id -u)" != 0 ] || .build/debug/evenkeel demo --swarm
 	[ "$$(id -u)" != 0 ] || Tests/Lab/swarm.sh run --workers 0 --plain -- \
-	  $(CURDIR)/Tests/Lab/compose-campaign.sh $(CURDIR)/.build/debug/evenkeel 10
+	  $(CURDIR)/Tests/Lab/compose-run.sh $(CURDIR)/.build/debug/evenkeel 10
 	[ "$$(id -u)" != 0 ] || { $(MAKE) packages && Tests/Lab/packages.sh; }
 
 smoke: setup ## Run the demo, and maintain a real Kubernetes control plane and real Docker hosts
@@ -116,7 +116,7 @@ smoke: setup ## Run the demo, and maintain a real Kubernetes control plane and r
 	@trap 'kill $$(jobs -p) 2>/dev/null' EXIT; \
 	{ EVENKEEL_THOROUGH=1 scripts/side-by-side.sh 1 DemoTests && if [ "$$(id -u)" = 0 ]; then \
 	  Tests/Lab/swarm.sh run --workers 0 --plain -- \
-	    $(CURDIR)/Tests/Lab/compose-campaign.sh $(CURDIR)/.build/debug/evenkeel 3; \
+	    $(CURDIR)/Tests/Lab/compose-run.sh $(CURDIR)/.build/debug/evenkeel 3; \
 	fi; } & \
 	timeout 900 Tests/Lab/control-plane.sh run --nodes 8 --workloads Tests/Lab/workloads.json -- \
 	  $(RUN_TESTS) --filter "Conformance/FullRunTests|Conformance/ProcessKillTests|Conformance/ConcurrentUserTests" && wait $$!

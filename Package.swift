@@ -235,7 +235,7 @@ let package = Package(
                 "Storage", "Support", "evenkeel", argumentParser, grdb, nioCore, nioHTTP1, nioPosix, subprocess,
                 systemPackage, yams,
             ],
-            data: ["Field", "Golden", "Output/Golden", "Snapshots"]
+            data: ["Golden", "Output/Golden", "RealWorldCases", "Snapshots"]
         ),
         tests(
             "Modules/ExecutionTests",

@@ -7,7 +7,7 @@ import TestSupport
 /// The cluster snapshots of other test targets, indexed by name.
 enum SampleClusters {
     private static let files: [String: String] = {
-        let field = "Tests/Modules/EvenkeelCommandsTests/Field"
+        let field = "Tests/Modules/EvenkeelCommandsTests/RealWorldCases"
         let names = (try? FileManager.default.contentsOfDirectory(atPath: Project.file(field).path)) ?? []
         let files = names.map { ($0, "\(field)/\($0)/cluster.json.gz") }.filter {
             FileManager.default.fileExists(atPath: Project.file($0.1).path)

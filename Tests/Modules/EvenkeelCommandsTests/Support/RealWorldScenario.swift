@@ -35,7 +35,7 @@ struct RealWorldScenario: Decodable {
         let because: String?
     }
 
-    static let folder = Project.file("Tests/Modules/EvenkeelCommandsTests/Field")
+    static let folder = Project.file("Tests/Modules/EvenkeelCommandsTests/RealWorldCases")
 
     static let names: [String] = {
         let names = (try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []

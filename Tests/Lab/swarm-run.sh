@@ -3,7 +3,7 @@
 # if a request fails or if Evenkeel leaves anything behind. Start it through swarm.sh, with one extra worker for the
 # clients:
 #
-#    swarm.sh run --workers 3 -- swarm-campaign.sh EVENKEEL [KILLS]
+#    swarm.sh run --workers 3 -- swarm-run.sh EVENKEEL [KILLS]
 #
 # KILLS is the number of times that the run is killed at a random moment and resumed.
 set -Eeuo pipefail

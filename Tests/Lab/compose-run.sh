@@ -2,7 +2,7 @@
 # Reboots three Compose hosts behind a real HAProxy, while a client sends about 20 requests per second. Fails if a
 # request fails or if Evenkeel leaves anything behind. Start it through swarm.sh:
 #
-#    swarm.sh run --managers 3 --workers 0 --plain -- compose-campaign.sh EVENKEEL [KILLS]
+#    swarm.sh run --managers 3 --workers 0 --plain -- compose-run.sh EVENKEEL [KILLS]
 #
 # The script needs haproxy and socat.
 #

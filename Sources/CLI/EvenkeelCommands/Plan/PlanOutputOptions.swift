@@ -1,0 +1,50 @@
+import ArgumentParser
+import Planning
+import Reporting
+
+/// The output formats of a plan.
+enum PlanOutputFormat: String, ExpressibleByArgument, CaseIterable {
+    case text, json, markdown, html
+}
+
+/// Command-line options for the format and the level of detail of a plan's output.
+struct PlanOutputOptions: ParsableArguments {
+    @Flag(help: "Show everything: all waves, all names, notes, and how good the plan is.")
+    var verbose = false
+
+    @Flag(help: "List for each wave which pod goes where, and every PodDisruptionBudget that is used up.")
+    var moves = false
+
+    @Option(
+        help: """
+            text, json (the plan file that `evenkeel run` takes), or markdown or html for a change request.
+            """
+    )
+    var output: PlanOutputFormat = .text
+
+    @Option(help: "The language of the html or markdown: en or ko.")
+    var language: ReportLanguage = .en
+
+    /// Prints the plan in the output format that the user has chosen.
+    ///
+    /// - Parameter assumptions: a text that explains what the plan's time estimate is based on, if that is known.
+    func show(_ document: PlanDocument, _ next: NextCommandHint, assumptions: String? = nil) throws {
+        let file = if case .run(let file, _) = next { file } else { nil as String? }
+        switch output {
+        case .json: return Console.printResult(try Console.json(document))
+        case .markdown:
+            return Console.printResult(ChangeRequestDocument(document, file: file, language: language).markdown)
+        case .html: return Console.writeOutput(ChangeRequestDocument(document, file: file, language: language).html)
+        case .text: break
+        }
+        let screen = PlanTextRenderer(
+            plan: document.plan,
+            notes: document.notes,
+            next: next,
+            style: .forTerminal(isVerbose: verbose),
+            listsMoves: moves,
+            assumptions: assumptions
+        )
+        Console.printStyled(screen.text)
+    }
+}

@@ -1,0 +1,132 @@
+import ArgumentParser
+import ClusterModel
+import Config
+import NodeAccess
+import Planning
+import Reporting
+import Support
+
+/// A command that creates a plan.
+///
+/// Its option groups are deliberately not nested, for speed. In a debug build, ArgumentParser validates a nested group
+/// once more for each enclosing group.
+protocol PlanningSubcommand: AsyncParsableCommand, Sendable {
+    var options: PlanOptions { get }
+    var detail: PlanOutputOptions { get }
+    var need: NodeSkippingOptions { get }
+    var sudo: SudoOptions { get }
+    var policy: PolicyOptions<PlanCommandFlagSet> { get }
+    var snapshot: SnapshotOptions { get }
+    var clusterOptions: ClusterOptions { get }
+}
+
+extension PlanningSubcommand {
+    /// Reads the cluster, creates a plan from the options, verifies that the plan is safe, and prints it.
+    ///
+    /// - Parameters:
+    ///   - named: the node names given in options, each with its option's name.
+    ///   - refine: adjusts the plan request once the cluster has been read.
+    func plan(
+        named: [(option: String, node: String)],
+        selection: NodeSelectionOptions? = nil,
+        _ request: (Settings) throws -> PlanRequest,
+        refine: (inout PlanRequest, Cluster) throws -> Void = { _, _ in }
+    ) async throws {
+        let settings = try clusterOptions.settings()
+        let now = MonotonicWallClock().now
+        var chosen = try options.playbook.map { try ChosenPlaybook(file: $0, inputs: options.inputs) }
+        if options.ssh || need.onlyNeeded { try chosen?.readSecrets(from: settings.secrets) }
+        var request = try request(settings)
+        if snapshot.cluster.isEmpty {
+            try clusterOptions.requireSupport(for: request.purpose, settings)
+            try clusterOptions.requireEffect(
+                of: self.policy.flags.systemOptions + clusterOptions.systemOptions,
+                settings
+            )
+        }
+        let policy = try policy.policy(over: settings.policy, file: clusterOptions.file, at: now)
+        let isUpgrade = request.targetVersion != nil
+        let progress = ProgressNotice.forTerminal(MonotonicWallClock())
+        var (cluster, name) = try await progress.during("reading the cluster") { [self] in
+            try await snapshot.read(settings, at: clusterOptions, forUpgrade: isUpgrade)
+        }
+        try settings.checkNodes(against: cluster, file: clusterOptions.config)
+        for note in settings.notesOnObjectives(in: cluster, file: clusterOptions.config) {
+            Console.printNote("evenkeel: \(note)")
+        }
+        try selection?.check(against: cluster)
+        for (option, node) in named + (options.explain.map { [("--explain", $0)] } ?? []) {
+            try NodeNameValidator.check(node, option: option, in: cluster)
+        }
+        request.nodeNames = try chosen?.nodes(in: cluster)
+        try refine(&request, cluster)
+        if options.ssh, isUpgrade {
+            cluster.upgradeCheckData.merge(try await machineEvidence(of: cluster, request, settings))
+        }
+        let password = options.ssh || need.onlyNeeded ? try sudo.password(orFrom: settings.ssh.sudoPasswordFile) : nil
+        let needed = try await need.answers(
+            of: request,
+            chosen,
+            settings,
+            clusterOptions,
+            sudoPassword: password,
+            in: cluster
+        )
+        if !needed.upToDate.isEmpty {
+            Console.printNote("evenkeel: nothing is to be done on \(needed.upToDate.joined(separator: ", ")): skipped")
+            request.skippedNodes = Set(request.skippedNodes + needed.upToDate).sorted()
+        }
+        let measured = await DurationHistoryLoader(state: options.state, cluster: name, playbook: chosen?.attached)
+            .measured()
+        var maker = PlanMaker(on: cluster, settings, chosen, measured)
+        maker.machineFindings = needed.unknown
+        if options.ssh {
+            let access = try SSHAccessResolver(settings, clusterOptions)
+            maker.preflight = PlanPreflight(
+                access,
+                become: settings.ssh.become,
+                sudoPassword: password,
+                asksNeeded: !need.onlyNeeded
+            )
+        }
+        var document = try await maker.document(of: request, policy, at: now, runOptions: runOptions)
+        document.notes.upToDate = needed.upToDate.isEmpty ? nil : needed.upToDate
+        try show(document, on: cluster, measured)
+        if document.plan.waves.isEmpty, !document.plan.obstacles.isEmpty {
+            throw ExitCode(ExitStatus.nothingPlanned.rawValue)
+        }
+    }
+
+    /// Reads the configuration of the kubelets and the control plane from the nodes over SSH. Reports the nodes that
+    /// cannot be reached.
+    private func machineEvidence(
+        of cluster: Cluster,
+        _ request: PlanRequest,
+        _ settings: Settings
+    ) async throws -> PreUpgradeClusterFacts {
+        let runner = try await SSHAccessResolver(settings, clusterOptions).parallelRunner(
+            cluster.nodes.filter(request.includes)
+        )
+        return try await PreUpgradeNodeConfigs.read(runner).evidence
+    }
+
+    /// The options of this `plan` command that the user must also pass to `evenkeel run`.
+    private var runOptions: [String] {
+        clusterOptions.arguments + sudo.arguments + (options.state.map { ["--state-dir", $0] } ?? [])
+    }
+
+    private func show(_ document: PlanDocument, on cluster: Cluster, _ measured: MeasuredDurations) throws {
+        if let save = options.save { try document.write(to: save) }
+        if let explain = options.explain, let explanation = PlanExplainer(document.plan, on: cluster).explain(explain) {
+            switch detail.output {
+            case .json: Console.printResult(try Console.json(NodeExplanationDocument(explanation)))
+            case .text, .markdown, .html:
+                Console.printStyled(NodeExplanationRenderer(explanation).text(TextLayoutOptions.forTerminal()))
+            }
+            return
+        }
+        let typed = snapshot.cluster.contains("-") ? nil : Evenkeel.arguments.others
+        let next = options.save.map { NextCommandHint.run(file: $0, options: runOptions) } ?? .save(arguments: typed)
+        try detail.show(document, next, assumptions: measured.assumptions)
+    }
+}
