@@ -140,7 +140,9 @@ package enum CordonOutcome: Hashable, Sendable, Codable {
     case gone
 
     private enum CodingKeys: String, CodingKey {
-        case cordoned, alreadyOurs, cordonedByOther = "foreign", gone
+        case cordoned, alreadyOurs
+        case cordonedByOther = "foreign"
+        case gone
     }
 }
 
@@ -153,7 +155,8 @@ package enum UncordonOutcome: Hashable, Sendable, Codable {
     case cordonedByOther(owner: String?)
 
     private enum CodingKeys: String, CodingKey {
-        case uncordoned, nothingToDo, cordonedByOther = "foreign"
+        case uncordoned, nothingToDo
+        case cordonedByOther = "foreign"
     }
 }
 
@@ -177,8 +180,10 @@ package enum EvictionOutcome: Hashable, Sendable, Codable {
     case namespaceTerminating
 
     private enum CodingKeys: String, CodingKey {
-        case admitted, gone, blockedByBudget = "budgetSpent", budgetNotProcessed = "budgetNotCounted", overloaded,
-            denied, impossible, namespaceTerminating
+        case admitted, gone
+        case blockedByBudget = "budgetSpent"
+        case budgetNotProcessed = "budgetNotCounted"
+        case overloaded, denied, impossible, namespaceTerminating
     }
 }
 

@@ -47,21 +47,32 @@ package enum RunEffect: Hashable, Sendable, Codable {
     case conclude(RunConclusion)
 
     private enum CodingKeys: String, CodingKey {
-        case validateWave = "prove", validateEarlyStart = "invite", checkGate = "knock", prepare, cordon, evict, delete,
-            runStep = "perform", undoStep = "undo", runProbePod = "probe", uncordon, copyNodeMetadata = "inherit",
-            evacuate, deleteNode, steer, rebalance, record, wake, conclude
+        case validateWave = "prove"
+        case validateEarlyStart = "invite"
+        case checkGate = "knock"
+        case prepare, cordon, evict, delete
+        case runStep = "perform"
+        case undoStep = "undo"
+        case runProbePod = "probe"
+        case uncordon
+        case copyNodeMetadata = "inherit"
+        case evacuate, deleteNode, steer, rebalance, record, wake, conclude
     }
 
     private enum CheckGateCodingKeys: String, CodingKey {
-        case gate, point = "place"
+        case gate
+        case point = "place"
     }
 
     private enum CopyNodeMetadataCodingKeys: String, CodingKey {
-        case node, replacementNode = "heir"
+        case node
+        case replacementNode = "heir"
     }
 
     private enum SteerCodingKeys: String, CodingKey {
-        case nodes, taint = "mark", untaint = "unmark"
+        case nodes
+        case taint = "mark"
+        case untaint = "unmark"
     }
 }
 

@@ -132,43 +132,67 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case rebalanced(RebalanceSummary)
 
     private enum CodingKeys: String, CodingKey {
-        case waveAdmitted, replanned, startedEarly = "joined", prepared, readinessRecorded = "measured", cordoned,
-            evictionAdmitted, deletionAdmitted, evictionRefused, podGone, drained, rebooting, stepFinished, podStarted,
-            probeUnavailable, stepNotice, stepRetried, verified, uncordoned, foundUncordoned = "foundOpen", recovered,
-            retired, metadataCopied = "inherited", deleted, declaredPoweredOff = "declaredOff", etcdMemberRemoved =
-            "memberRemoved", evacuated, waveFinished, steering, steered, nodeFailed, nodeNotReady, nodeReadyAgain,
-            skipRequested = "skipWanted", interrupted, stopRequested, halted, resumed, finished, sessionStarted =
-            "takenUp", nodeStartsPaused = "held", quickStopRequested = "hurried", aborting, undoing, undone,
-            leftCordoned = "left", aborted, gatePassed = "gateOpened", gateFailed = "gateClosed", drifted, skipped,
-            relocating, relocated, rebalanced
+        case waveAdmitted, replanned
+        case startedEarly = "joined"
+        case prepared
+        case readinessRecorded = "measured"
+        case cordoned, evictionAdmitted, deletionAdmitted, evictionRefused, podGone, drained, rebooting, stepFinished,
+            podStarted, probeUnavailable, stepNotice, stepRetried, verified, uncordoned
+        case foundUncordoned = "foundOpen"
+        case recovered, retired
+        case metadataCopied = "inherited"
+        case deleted
+        case declaredPoweredOff = "declaredOff"
+        case etcdMemberRemoved = "memberRemoved"
+        case evacuated, waveFinished, steering, steered, nodeFailed, nodeNotReady, nodeReadyAgain
+        case skipRequested = "skipWanted"
+        case interrupted, stopRequested, halted, resumed, finished
+        case sessionStarted = "takenUp"
+        case nodeStartsPaused = "held"
+        case quickStopRequested = "hurried"
+        case aborting, undoing, undone
+        case leftCordoned = "left"
+        case aborted
+        case gatePassed = "gateOpened"
+        case gateFailed = "gateClosed"
+        case drifted, skipped, relocating, relocated, rebalanced
     }
 
     private enum ReadinessRecordedCodingKeys: String, CodingKey {
-        case node, readiness = "fitness"
+        case node
+        case readiness = "fitness"
     }
 
     private enum MetadataCopiedCodingKeys: String, CodingKey {
-        case node, replacementNode = "heir", added = "gained"
+        case node
+        case replacementNode = "heir"
+        case added = "gained"
     }
 
     private enum DeclaredPoweredOffCodingKeys: String, CodingKey {
-        case node, evidence = "proof"
+        case node
+        case evidence = "proof"
     }
 
     private enum SteeredCodingKeys: String, CodingKey {
-        case nodes, failure = "trouble"
+        case nodes
+        case failure = "trouble"
     }
 
     private enum StopRequestedCodingKeys: String, CodingKey {
-        case by, user = "who"
+        case by
+        case user = "who"
     }
 
     private enum GatePassedCodingKeys: String, CodingKey {
-        case gate, point = "place"
+        case gate
+        case point = "place"
     }
 
     private enum GateFailedCodingKeys: String, CodingKey {
-        case gate, point = "place", reason
+        case gate
+        case point = "place"
+        case reason
     }
 }
 
@@ -222,7 +246,8 @@ package enum HealthGateTrigger: Hashable, Sendable, Codable {
     case end
 
     private enum CodingKeys: String, CodingKey {
-        case start = "campaign", wave, node, end
+        case start = "campaign"
+        case wave, node, end
     }
 }
 
