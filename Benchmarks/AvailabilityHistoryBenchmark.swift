@@ -15,7 +15,7 @@ extension BenchmarkSection {
         let path = folder + "/observations.sqlite"
         let year = AvailabilityBenchmarkData()
         let written = try await BenchmarkMeasurement.measuring("observations written", count: year.count) {
-            let file = try HealthDatabase.open(path: path)
+            let file = try HealthObservationDatabase.open(path: path)
             try await year.write(to: file)
             try file.close()
         }
@@ -23,7 +23,7 @@ extension BenchmarkSection {
         print("database: \(Int(size / 1_048_576)) MiB, \(Int(size / 1024 / 365)) KiB a day of 10,000 changes")
         var report: AvailabilityReport?
         let month = try await BenchmarkMeasurement.measuring("monthly report", count: 1) {
-            let file = try HealthDatabase.openForReading(path: path)
+            let file = try HealthObservationDatabase.openForReading(path: path)
             let watch = try await file?.record(in: year.month.interval) ?? RecordedClusterHealth()
             let ledger = AvailabilityHistory(cluster: "bench", watch: watch, runs: [], now: year.month.interval.end)
             report = ledger.report(on: year.month, objectives: [year.objective])
@@ -57,7 +57,7 @@ private struct AvailabilityBenchmarkData {
         matches: { $0.namespace == "team-1" }
     )
 
-    func write(to file: HealthDatabase) async throws {
+    func write(to file: HealthObservationDatabase) async throws {
         let begin = try await file.beginSpan(everything, at: start)
         for day in 0..<days {
             let midnight = start + .seconds(day * 86_400)

@@ -43,7 +43,7 @@ extension BenchmarkSection {
 private enum JournalBenchmarkData {
     private static let waves = (0..<2).map { wave in (0..<20).map { "node-\(wave * 20 + $0)" } }
 
-    static let run = RunRecord(
+    static let run = RunMetadata(
         id: "run-1",
         startedAt: Instant(milliseconds: 0),
         startedBy: "bench@host",

@@ -38,7 +38,7 @@ package protocol ClusterBackend: ClusterMaintenanceAPI {
     func evictionDelays(on node: String) async throws -> [String]
 
     /// Reads the cluster's lock. Nil if the lock is free.
-    func lock() async throws -> ClusterLock?
+    func lock() async throws -> ClusterRunLock?
     /// Frees the cluster's lock by force, but only if `holder` holds the lock.
     ///
     /// - Returns: the actual holder, if the lock has a different holder. In that case nothing was changed.
@@ -50,7 +50,7 @@ package protocol ClusterBackend: ClusterMaintenanceAPI {
     var store: (any RunStateStore)? { get }
     /// Stores in the cluster the records of `evenkeel maintain`, the command that maintains nodes without a user
     /// present.
-    var maintenanceRecords: (any MaintenanceRecordStore)? { get }
+    var maintenanceRecords: (any MaintainCommandStateStore)? { get }
     /// The operations that are needed to replace a node.
     var nodeReplacement: (any NodeReplacementAPI)? { get }
     /// The operations that remove the pods from a node whose machine is powered off.
@@ -58,7 +58,7 @@ package protocol ClusterBackend: ClusterMaintenanceAPI {
     /// Records events and conditions that show users the maintenance of a node.
     var eventRecorder: (any EventRecorder)? { get }
     /// Finds the container images that the pods of a workload need.
-    var images: (any WorkloadImageSource)? { get }
+    var images: (any WorkloadImageLookup)? { get }
     /// Reads the orchestrator's own health data.
     var health: (any ClusterHealthSource)? { get }
     /// Takes snapshots of the cluster that can be saved to a file.
@@ -73,11 +73,11 @@ extension ClusterBackend {
     package var cordonUnsupportedReason: String? { nil }
     package var probePods: (any ProbePodAPI)? { nil }
     package var store: (any RunStateStore)? { nil }
-    package var maintenanceRecords: (any MaintenanceRecordStore)? { nil }
+    package var maintenanceRecords: (any MaintainCommandStateStore)? { nil }
     package var nodeReplacement: (any NodeReplacementAPI)? { nil }
     package var poweredOffNodes: (any PoweredOffNodeAPI)? { nil }
     package var eventRecorder: (any EventRecorder)? { nil }
-    package var images: (any WorkloadImageSource)? { nil }
+    package var images: (any WorkloadImageLookup)? { nil }
     package var health: (any ClusterHealthSource)? { nil }
     package var snapshots: (any SnapshotSource)? { nil }
 }
@@ -102,7 +102,7 @@ extension ClusterBackend {
 }
 
 /// The lock that allows only one run in a cluster at a time. On Kubernetes it is a Lease.
-package struct ClusterLock: Hashable, Sendable {
+package struct ClusterRunLock: Hashable, Sendable {
     package var holder: String
     package var acquired: Instant?
     package var renewed: Instant?

@@ -35,7 +35,7 @@ package struct PodDryRunResult: Sendable {
 
 package struct HealthReport: Sendable {
     /// The API server's own health checks, without duplicates. Empty if the user is not allowed to read them.
-    package var checks: [HealthCheck] = []
+    package var checks: [HealthCheckOutcome] = []
     /// The offset of the API server's clock from the clock of the computer that runs Evenkeel. Positive if the server
     /// is ahead. Accurate to about a second.
     package var clockSkew: Duration?
@@ -131,7 +131,7 @@ package struct HealthProblem: Hashable, Sendable {
     }
 }
 
-package struct HealthCheck: Hashable, Sendable {
+package struct HealthCheckOutcome: Hashable, Sendable {
     package var name: String
     package var isPassed: Bool
 

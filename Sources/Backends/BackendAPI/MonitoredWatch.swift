@@ -55,7 +55,7 @@ package struct MonitoredWatch: Sendable {
         var (isLost, rejections) = (false, 0)
         var timeout = Self.watchTimeout
         while true {
-            let lastResponse = APIResponseTracker(timeout: timeout)
+            let lastResponse = APIServerSilenceTracker(timeout: timeout)
             let begin = time.now
             do {
                 try await watchUntilTimeout(lastResponse, emit)
@@ -79,7 +79,7 @@ package struct MonitoredWatch: Sendable {
 
     /// Forwards watch events until the watch times out. No event is emitted after the timeout.
     private func watchUntilTimeout(
-        _ lastResponse: APIResponseTracker,
+        _ lastResponse: APIServerSilenceTracker,
         _ emit: @escaping @Sendable (ClusterWatchEvent) -> Void
     ) async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
@@ -92,7 +92,7 @@ package struct MonitoredWatch: Sendable {
     }
 
     private func forwardEvents(
-        _ lastResponse: APIResponseTracker,
+        _ lastResponse: APIServerSilenceTracker,
         _ emit: @Sendable (ClusterWatchEvent) -> Void
     ) async throws {
         for try await observation in startWatch() {
@@ -113,7 +113,7 @@ package struct MonitoredWatch: Sendable {
     /// Sends liveness checks to the API server at a fixed interval. A new check starts even if the previous check has
     /// no response yet. So a server that is only slow still counts as alive.
     private func checkLivenessRepeatedly(
-        _ lastResponse: APIResponseTracker,
+        _ lastResponse: APIServerSilenceTracker,
         _ emit: @escaping @Sendable (ClusterWatchEvent) -> Void
     ) async throws {
         try await withThrowingDiscardingTaskGroup { group in
@@ -129,7 +129,7 @@ package struct MonitoredWatch: Sendable {
     /// when the check was sent.
     private func checkLiveness(
         at sentAt: Instant,
-        _ lastResponse: APIResponseTracker,
+        _ lastResponse: APIServerSilenceTracker,
         _ emit: @Sendable (ClusterWatchEvent) -> Void
     ) async throws {
         do {
@@ -143,7 +143,7 @@ package struct MonitoredWatch: Sendable {
         if lastResponse.recordResponse(sentAt: sentAt, receivedAt: time.now) { emit(.upToDate(sentAt)) }
     }
 
-    private func waitForTimeout(_ lastResponse: APIResponseTracker) async throws {
+    private func waitForTimeout(_ lastResponse: APIServerSilenceTracker) async throws {
         repeat {
             try await time.sleep(until: time.now + Self.checkInterval)
         } while !lastResponse.isOverdue(at: time.now)
@@ -163,7 +163,7 @@ extension ClusterMaintenanceAPI {
 }
 
 /// Tracks when the API server last responded. Tracking starts with the first snapshot.
-private final class APIResponseTracker: Sendable {
+private final class APIServerSilenceTracker: Sendable {
     private typealias Timestamps = (first: Instant, moment: Instant, arrival: Instant)
 
     private let timeout: Duration

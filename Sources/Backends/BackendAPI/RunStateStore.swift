@@ -16,7 +16,7 @@ package protocol RunStateStore: Sendable {
 
 /// Stores the records of `evenkeel maintain`, the command that maintains nodes without a user present. The records are
 /// kept in the cluster, so that they survive when the pod that runs the command is deleted.
-package protocol MaintenanceRecordStore: Sendable {
+package protocol MaintainCommandStateStore: Sendable {
     /// Loads one record of the command `evenkeel maintain` from the cluster. Nil if no record was ever stored under
     /// this name.
     func maintenanceRecord(named name: String) async throws -> String?

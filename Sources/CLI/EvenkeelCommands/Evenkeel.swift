@@ -57,7 +57,7 @@ package struct Evenkeel: AsyncParsableCommand {
             CommandGroup(
                 name: "Closed sites",
                 subcommands: [
-                    SnapshotCommand.self, AgentOrderCommand.self, AgentOrderBundleCommand.self, AgentCommand.self,
+                    SnapshotCommand.self, WorkOrderCommand.self, WorkOrderBundleCommand.self, AgentCommand.self,
                     SitesCommand.self,
                 ]
             ),
@@ -67,13 +67,13 @@ package struct Evenkeel: AsyncParsableCommand {
 
     /// This property only makes the log options appear in the help and the shell completion. Its value is not used,
     /// because `runToExit` parses the log options itself.
-    @OptionGroup(title: "Options of every command") var logOptions: LogOptions
+    @OptionGroup(title: "Options of every command") var logOptions: DebugLogOptions
 
     package init() {}
 
     /// The command-line arguments of this process, split into the log options and all other arguments.
     static var arguments: (log: [String], others: [String]) {
-        LogOptions.split(Array(CommandLine.arguments.dropFirst()))
+        DebugLogOptions.split(Array(CommandLine.arguments.dropFirst()))
     }
 
     /// Parses the command line, runs the command, and exits with its exit code.
@@ -82,7 +82,7 @@ package struct Evenkeel: AsyncParsableCommand {
             let text = DeprecatedCLINames.modernized(arguments.others)
             var command = try await asyncParseAsRoot(text)
             if !arguments.log.isEmpty {
-                let options = try LogOptions.parse(arguments.log)
+                let options = try DebugLogOptions.parse(arguments.log)
                 try await CommandErrorHandler.reporting { try options.startLog(command: commandPath(in: text)) }
             }
             if var command = command as? any AsyncParsableCommand {

@@ -1,14 +1,14 @@
 package import ClusterModel
 
 /// The current health of one workload, PDB or node.
-package struct ObjectHealth: Hashable, Sendable {
-    package enum MonitoredObject: Hashable, Sendable {
+package struct WorkloadPDBOrNodeHealth: Hashable, Sendable {
+    package enum WorkloadPDBOrNode: Hashable, Sendable {
         case workload(WorkloadID)
         case budget(BudgetID)
         case node(String)
     }
 
-    package var subject: MonitoredObject
+    package var subject: WorkloadPDBOrNode
     package var healthy: Int
     package var wanted: Int
     /// The workloads whose pods a PDB selects, sorted.
@@ -49,7 +49,7 @@ package struct ClusterHealthTracker: Sendable {
     private var selections: [BudgetID: SelectedPods] = [:]
     private var inNamespace: [String: Set<PodID>] = [:]
     private var nodes: [String: (ready: Bool, zone: String?, isCordoned: Bool)] = [:]
-    private var touched: Set<ObjectHealth.MonitoredObject> = []
+    private var touched: Set<WorkloadPDBOrNodeHealth.WorkloadPDBOrNode> = []
 
     /// Counts the healthy pods in a snapshot of the cluster.
     ///
@@ -94,18 +94,19 @@ package struct ClusterHealthTracker: Sendable {
     }
 
     /// The current health of all workloads, PDBs and nodes, in no particular order.
-    package var readings: [ObjectHealth] {
+    package var readings: [WorkloadPDBOrNodeHealth] {
         let subjects =
-            replicas.keys.map { ObjectHealth.MonitoredObject.workload($0) } + selections.keys.map { .budget($0) }
+            replicas.keys.map { WorkloadPDBOrNodeHealth.WorkloadPDBOrNode.workload($0) }
+            + selections.keys.map { .budget($0) }
             + nodes.keys.map { .node($0) }
         return subjects.compactMap(reading)
     }
 
     /// Returns the current health of each workload, PDB and node that may have changed since the last call. For a
     /// deleted object, both the healthy and the desired count are 0.
-    package mutating func changes() -> [ObjectHealth] {
+    package mutating func changes() -> [WorkloadPDBOrNodeHealth] {
         defer { touched = [] }
-        return touched.map { reading($0) ?? ObjectHealth(subject: $0, healthy: 0, wanted: 0) }
+        return touched.map { reading($0) ?? WorkloadPDBOrNodeHealth(subject: $0, healthy: 0, wanted: 0) }
     }
 }
 
@@ -114,14 +115,14 @@ package struct ClusterHealthTracker: Sendable {
 extension ClusterHealthTracker {
     /// Returns the current health of a workload, PDB or node. Nil if the object does not exist, or is a workload
     /// without a replica count.
-    private func reading(_ subject: ObjectHealth.MonitoredObject) -> ObjectHealth? {
+    private func reading(_ subject: WorkloadPDBOrNodeHealth.WorkloadPDBOrNode) -> WorkloadPDBOrNodeHealth? {
         switch subject {
         case .workload(let id):
             guard let wanted = replicas[id].flatMap(\.self) else { return nil }
-            return ObjectHealth(subject: subject, healthy: healthy[id, default: 0], wanted: wanted)
+            return WorkloadPDBOrNodeHealth(subject: subject, healthy: healthy[id, default: 0], wanted: wanted)
         case .node(let name):
             return nodes[name].map {
-                ObjectHealth(
+                WorkloadPDBOrNodeHealth(
                     subject: subject,
                     healthy: $0.ready ? 1 : 0,
                     wanted: 1,
@@ -132,7 +133,7 @@ extension ClusterHealthTracker {
         case .budget(let id):
             guard let budget = budgets[id.namespace]?[id], let selection = selections[id] else { return nil }
             let expected = expected(selection)
-            return ObjectHealth(
+            return WorkloadPDBOrNodeHealth(
                 subject: subject,
                 healthy: selection.healthy,
                 // If the PDB's `expectedPods` is 0, no pod needs to be healthy, whatever its `minAvailable` says.

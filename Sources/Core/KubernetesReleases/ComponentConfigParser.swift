@@ -10,9 +10,13 @@ package enum ComponentConfigParser {
     ///   - text: One or more YAML or JSON documents. Other text is ignored.
     ///   - node: The node that has the file. Nil if all nodes share it.
     ///   - source: The name of the file or object, for messages.
-    package static func arguments(in text: String, on node: String? = nil, source: String) -> [ComponentArgument] {
+    package static func arguments(
+        in text: String,
+        on node: String? = nil,
+        source: String
+    ) -> [KubernetesComponentSetting] {
         guard let parser = try? Parser(yaml: text) else { return [] }
-        var found: [ComponentArgument] = []
+        var found: [KubernetesComponentSetting] = []
         while let document = try? parser.nextRoot() {
             guard let kind = document.mapping?["kind"]?.scalar?.string else { continue }
             var reader = ArgumentCollector(node: node, source: source)
@@ -45,7 +49,7 @@ package enum ComponentConfigParser {
     private struct ArgumentCollector {
         let node: String?
         let source: String
-        var found: [ComponentArgument] = []
+        var found: [KubernetesComponentSetting] = []
 
         /// The maximum number of arguments that are read from a configuration file. A limit is needed, because nested
         /// YAML anchors can expand a small file enormously.
@@ -65,7 +69,7 @@ package enum ComponentConfigParser {
                     let gates = members.compactMap { pair in
                         pair.key.scalar.map { "\($0.string)=\(pair.value.scalar?.string ?? "")" }
                     }
-                    return add(component, ComponentArgument.featureGates, gates.joined(separator: ","))
+                    return add(component, KubernetesComponentSetting.featureGates, gates.joined(separator: ","))
                 }
                 for (key, value) in members {
                     let name = key.scalar?.string ?? ""
@@ -88,20 +92,20 @@ package enum ComponentConfigParser {
 
         private mutating func add(_ component: String, _ name: String, _ value: String) {
             found.append(
-                ComponentArgument(component: component, name: name, value: value, node: node, source: source)
+                KubernetesComponentSetting(component: component, name: name, value: value, node: node, source: source)
             )
         }
     }
 }
 
-extension ComponentArgument {
+extension KubernetesComponentSetting {
     /// The flag that makes a control-plane component behave like an older minor version. An upgrade does not remove
     /// this flag from the static pod manifest.
     package static let emulatedVersion = "--emulated-version"
 
     /// A copy of the argument with only the data that the upgrade checks need. The value is usually dropped, because it
     /// may be a secret. Nil if no Kubernetes release affects the argument.
-    package var trimmed: ComponentArgument? {
+    package var trimmed: KubernetesComponentSetting? {
         if [Self.cgroupVersion, Self.failCgroupV1, Self.emulatedVersion].contains(name) { return self }
         let facts = ReleaseChangeTable.kubernetes.changes(affecting: self)
         if facts.isEmpty { return nil }

@@ -18,7 +18,7 @@ package struct EmulatedVersionFlags: Sendable {
     /// Collects the `--emulated-version` flags of the cluster's control plane. Returns nil if the cluster shows no such
     /// flag.
     package init?(in cluster: Cluster) {
-        let flags = cluster.upgradeCheckData.arguments.filter { $0.name == ComponentArgument.emulatedVersion }
+        let flags = cluster.upgradeCheckData.arguments.filter { $0.name == KubernetesComponentSetting.emulatedVersion }
         // Parse the version in each `--emulated-version` flag. The flag's value has the form `1.33` or `kube=1.33`.
         let named = flags.compactMap { $0.value.split(separator: "=").last.flatMap { Version($0) } }
         guard let version = (named + [cluster.emulatedVersion].compactMap(\.self)).min() else { return nil }

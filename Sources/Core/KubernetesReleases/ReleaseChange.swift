@@ -38,7 +38,7 @@ package struct ReleaseChange: Hashable, Sendable, Decodable {
     /// The advice for the user. If nil, the default advice for the change's `kind` is used.
     package var remedy: String?
     /// The advice and the command that are shown instead of `remedy` in kubeadm clusters.
-    var withKubeadm: CommandFix?
+    var withKubeadm: FixWithCommand?
     /// The API, flag or driver that replaces the removed one.
     package var successor: String?
     /// Extra conditions that must hold for the change to apply. Nil if the change applies wherever `name` is used.
@@ -53,7 +53,7 @@ package struct ReleaseChange: Hashable, Sendable, Decodable {
     /// code of the versions before and after the change.
     package var certainty: String?
 
-    struct CommandFix: Hashable, Sendable, Decodable {
+    struct FixWithCommand: Hashable, Sendable, Decodable {
         var remedy: String
         var command: String
     }

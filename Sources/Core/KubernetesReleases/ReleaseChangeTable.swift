@@ -8,7 +8,7 @@ package struct ReleaseChangeTable: Sendable {
     /// configuration file.
     private let arguments: [String: [ReleaseChange]]
     private let gates: [String: [ReleaseChange]]
-    private let apis: [APIVersion: ReleaseChange]
+    private let apis: [GroupVersionKind: ReleaseChange]
     /// The release changes that apply to any component argument whose value is a path in a certain folder.
     private let paths: [ReleaseChange]
     /// The release changes that remove a volume type, by volume type. Each list starts with the oldest minor version.
@@ -56,10 +56,10 @@ package struct ReleaseChangeTable: Sendable {
 
     /// Returns a note that this Kubernetes minor version cannot be checked, because it is newer than the table. Nil if
     /// the table covers the version.
-    package func missedCheck(for minor: Int) -> SkippedUpgradeCheck? {
+    package func missedCheck(for minor: Int) -> UpgradeCheckWithoutData? {
         if minor <= lastKnownMinor { return nil }
         let last = "1.\(lastKnownMinor)"
-        return SkippedUpgradeCheck(
+        return UpgradeCheckWithoutData(
             "what later releases of Kubernetes remove",
             because: "this Evenkeel knows releases up to \(last)",
             fix: "use a newer Evenkeel, or read the release notes of Kubernetes yourself"
@@ -67,7 +67,7 @@ package struct ReleaseChangeTable: Sendable {
     }
 
     /// The change that removes an API version. Nil if every release serves it.
-    package func removal(of api: APIVersion) -> ReleaseChange? { apis[api] }
+    package func removal(of api: GroupVersionKind) -> ReleaseChange? { apis[api] }
 
     /// The etcd minor version that this Kubernetes minor version installs, from the table entry `etcd VERSION`. The
     /// patch number of the result is always 0, because the etcd patch depends on the Kubernetes patch release.
@@ -86,7 +86,7 @@ package struct ReleaseChangeTable: Sendable {
     package func removals(ofVolume kind: String) -> [ReleaseChange] { volumes[kind] ?? [] }
 
     /// The changes of all releases that affect this argument.
-    package func changes(affecting argument: ComponentArgument) -> [ReleaseChange] {
+    package func changes(affecting argument: KubernetesComponentSetting) -> [ReleaseChange] {
         var found = paths.filter { $0.affects(argument) }
         // For a setting in a configuration file, the table lists only the last keys of the path, such as
         // `kms.apiVersion`. So match the end of the path.
@@ -98,7 +98,7 @@ package struct ReleaseChangeTable: Sendable {
         for name in Set(ends + [argument.name, enabling]) {
             found += (arguments[name] ?? []).filter { $0.affects(argument) }
         }
-        if argument.name == ComponentArgument.featureGates {
+        if argument.name == KubernetesComponentSetting.featureGates {
             for (gate, value) in argument.settings {
                 found += (gates[gate] ?? []).filter { $0.set == nil || $0.set == value }
             }
@@ -115,13 +115,13 @@ extension ReleaseChange {
         return String(name.prefix { $0 != "=" })
     }
 
-    fileprivate var removedAPI: APIVersion? {
+    fileprivate var removedAPI: GroupVersionKind? {
         guard kind == .api, let end = name.lastIndex(of: "/") else { return nil }
-        return APIVersion(String(name[..<end]), String(name[name.index(after: end)...]))
+        return GroupVersionKind(String(name[..<end]), String(name[name.index(after: end)...]))
     }
 
     /// Whether this change applies to the argument's component and value.
-    fileprivate func affects(_ argument: ComponentArgument) -> Bool {
+    fileprivate func affects(_ argument: KubernetesComponentSetting) -> Bool {
         if let components = when?.components ?? component.map({ [$0] }), !isKubeadmChange {
             guard components.contains(argument.component) else { return false }
         }

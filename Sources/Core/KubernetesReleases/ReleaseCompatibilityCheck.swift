@@ -5,7 +5,7 @@ package struct ReleaseCompatibilityCheck: Sendable {
     /// An argument of a Kubernetes component, together with a change in a Kubernetes release that affects the argument.
     private struct Match: Hashable {
         var fact: ReleaseChange
-        var argument: ComponentArgument
+        var argument: KubernetesComponentSetting
     }
 
     let cluster: Cluster
@@ -13,7 +13,7 @@ package struct ReleaseCompatibilityCheck: Sendable {
     let servers: Set<String>
     /// The arguments of the Kubernetes components, by node name. Arguments that apply to all nodes have the empty
     /// string as key.
-    private let arguments: [String: [ComponentArgument]]
+    private let arguments: [String: [KubernetesComponentSetting]]
     private let nodeMatches: [String: [Match]]
     /// Where each affected argument comes from: the name of the cluster-wide configuration that sets it. Messages show
     /// this name. The key has two parts: the name of the release change, and the component.
@@ -224,9 +224,9 @@ extension ReleaseCompatibilityCheck {
                 arguments[location, default: []].contains { $0.name == name && $0.value == value }
             }
         }
-        if fact.component == "kubelet", states(ComponentArgument.failCgroupV1, "false") { return nil }
+        if fact.component == "kubelet", states(KubernetesComponentSetting.failCgroupV1, "false") { return nil }
         if cluster.upgradeCheckData.inspectedNodes.contains(node.name) {
-            return states(ComponentArgument.cgroupVersion, "1") ? ("\(node.name) has cgroup v1", nil) : nil
+            return states(KubernetesComponentSetting.cgroupVersion, "1") ? ("\(node.name) has cgroup v1", nil) : nil
         }
         guard CgroupDefaults.usesV1(on: node.systemImage) else { return nil }
         return ("\(node.name) runs \(node.systemImage), which has cgroup v1 unless it is told otherwise", .warning)
@@ -270,7 +270,7 @@ extension ReleaseChange {
     }
 
     /// The argument as a message shows it.
-    fileprivate func displayText(_ argument: ComponentArgument) -> String {
+    fileprivate func displayText(_ argument: KubernetesComponentSetting) -> String {
         if kind == .gate { return "the feature gate \(name)\(set.map { "=\($0)" } ?? "")" }
         if name.hasPrefix("--"), when == nil { return name }
         return argument.value.isEmpty ? argument.name : "\(argument.name)=\(argument.value)"

@@ -16,7 +16,7 @@ package struct Plan: Hashable, Sendable {
     package var findings: [Finding]
     package var bounds: MinimumPlanCost
     /// The estimated duration of a run. Nil if it was not computed.
-    package var estimate: TimeEstimate?
+    package var estimate: EstimatedDurationRange?
 
     package init(
         request: PlanRequest,
@@ -28,7 +28,7 @@ package struct Plan: Hashable, Sendable {
         waves: [Wave],
         findings: [Finding],
         bounds: MinimumPlanCost,
-        estimate: TimeEstimate? = nil
+        estimate: EstimatedDurationRange? = nil
     ) {
         self.request = request
         self.policy = policy

@@ -26,7 +26,7 @@ struct AllowedEvictionTracker {
         var isBlocked: Bool { self != .mayBeEvicted && self != .mustStay }
     }
 
-    private let cluster: LiveCluster
+    private let cluster: WatchedClusterCache
     private let defaultBudget: CountOrPercent?
     private let waivers: [Waiver]
     /// The number of healthy pods of each workload when the wave began.
@@ -59,7 +59,7 @@ struct AllowedEvictionTracker {
     ///   - leaving: the pods that are being evicted, by UID. The cluster may still show these pods as healthy.
     ///   - waiting: by cordoned node and workload, the number of pods that stay Pending until that node is uncordoned.
     init(
-        _ cluster: LiveCluster,
+        _ cluster: WatchedClusterCache,
         defaultBudget: CountOrPercent?,
         waivers: [Waiver] = [],
         healthyBefore: [WorkloadID: Int],
@@ -223,7 +223,7 @@ struct AllowedEvictionTracker {
 
     /// Counts the pods that the PDB selects. Pods that are being evicted do not count as healthy, even if the cluster
     /// still shows them as healthy.
-    private func count(under budget: DisruptionBudget) -> ReplicaCount {
+    private func count(under budget: DisruptionBudget) -> DisruptionBudgetPodCounts {
         var count = cluster.count(under: budget)
         count.healthy -= leaving[.budget(budget.id)]?.healthy ?? 0
         return count

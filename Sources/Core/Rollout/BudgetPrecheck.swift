@@ -6,7 +6,7 @@ import ClusterModel
 /// A node that passes this check may still fail the full validation. This check does not consider waivers (findings
 /// that the user has accepted). With waivers, only the full validation can decide.
 struct BudgetPrecheck {
-    fileprivate enum LimitKey: Hashable {
+    fileprivate enum DisruptionLimitKey: Hashable {
         case budget(BudgetID)
         case workload(WorkloadID)
         /// If this pod were evicted, its StatefulSet would not recreate it yet. The StatefulSet first waits for a pod
@@ -17,24 +17,29 @@ struct BudgetPrecheck {
     /// The disruption limit, such as a PDB, that blocks the drain of a node. Also stores how many of the node's pods,
     /// at least, count against this limit.
     struct BlockingDisruptionLimit: Sendable {
-        fileprivate var account: LimitKey
+        fileprivate var account: DisruptionLimitKey
         fileprivate var pods: Int
     }
 
-    private let cluster: LiveCluster
+    private let cluster: WatchedClusterCache
     private let defaultBudget: CountOrPercent?
     /// The number of healthy pods of each workload when the wave began.
     private let healthyBefore: [WorkloadID: Int]
     /// For each disruption limit, such as a PDB: how many of its pods still have to leave the nodes that are being
     /// drained.
-    private var pendingEvictions: [LimitKey: Int] = [:]
-    private var disruptionsAllowed: [LimitKey: Int]
+    private var pendingEvictions: [DisruptionLimitKey: Int] = [:]
+    private var disruptionsAllowed: [DisruptionLimitKey: Int]
 
     /// Prepares the check: counts the evictions that drains in progress still need under each disruption limit, such as
     /// a PDB.
     ///
     /// - Parameter draining: The nodes that still have pods to evict.
-    init(_ cluster: LiveCluster, defaultBudget: CountOrPercent?, healthyBefore: [WorkloadID: Int], draining: [String]) {
+    init(
+        _ cluster: WatchedClusterCache,
+        defaultBudget: CountOrPercent?,
+        healthyBefore: [WorkloadID: Int],
+        draining: [String]
+    ) {
         (self.cluster, self.defaultBudget, self.healthyBefore) = (cluster, defaultBudget, healthyBefore)
         disruptionsAllowed = cluster.snapshot.budgets.reduce(into: [:]) {
             $0[.budget($1.id)] = $1.status?.disruptionsAllowed
@@ -48,7 +53,7 @@ struct BudgetPrecheck {
 
     /// Returns the disruption limit, such as a PDB, that blocks the drain of the node. Nil if nothing blocks the drain.
     mutating func blockingLimit(on node: String) -> BlockingDisruptionLimit? {
-        var needed: [LimitKey: Int] = [:]
+        var needed: [DisruptionLimitKey: Int] = [:]
         for pod in cluster.pods(on: node) {
             if pod.isEvictable, cluster.isBlockedByEarlierOrdinal(pod) {
                 return BlockingDisruptionLimit(account: .order(pod.id), pods: 1)
@@ -76,7 +81,7 @@ struct BudgetPrecheck {
     /// Returns the disruption limits that an eviction of the pod counts against: its PDBs, or Evenkeel's own limit for
     /// workloads without a PDB. Ignores PDBs that a Kubernetes operator manages, because the operator may relax them
     /// when the drain starts.
-    private func limitKeys(of pod: Pod) -> [LimitKey] {
+    private func limitKeys(of pod: Pod) -> [DisruptionLimitKey] {
         guard pod.isEvictable, pod.isHealthy, pod.phase == .running, !pod.startsFirst, pod.owner?.kind != "Job" else {
             return []
         }
@@ -86,7 +91,7 @@ struct BudgetPrecheck {
         return [.workload(cluster.snapshot.defaultBudgetOwner(of: id))]
     }
 
-    private func defaultDisruptionsAllowed(of account: LimitKey) -> Int {
+    private func defaultDisruptionsAllowed(of account: DisruptionLimitKey) -> Int {
         guard case .workload(let id) = account, let defaultBudget else { return .max }
         return cluster.allowed(
             cluster.defaultBudgetReplicas(of: id),

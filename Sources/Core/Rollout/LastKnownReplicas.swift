@@ -113,7 +113,7 @@ extension RunStateMachine {
     mutating func applySnapshot(_ snapshot: Cluster) {
         let earlier = cluster?.snapshot.pods ?? replicas.lastSeen
         replicas.lastSeen = []
-        cluster = LiveCluster(snapshot)
+        cluster = WatchedClusterCache(snapshot)
         for id in replicas.wanted.keys where snapshot.workloads[id] != nil { replicas.forget(id) }
         let unread = snapshot.pods.lazy.filter { $0.mayBeReplica && !$0.isFinished }.compactMap(\.workload)
         let present = Set(unread).filter { snapshot.workloads[$0] == nil }

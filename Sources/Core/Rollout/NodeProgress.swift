@@ -25,7 +25,7 @@ package struct NodeProgress: Hashable, Sendable {
     /// The machine ID (`/etc/machine-id`) that the node had when its last playbook step ended. Nil if unknown.
     package internal(set) var machineID: String?
     /// The last reboot of the node that a playbook step caused. Nil if there was none.
-    var boot: RebootRecord?
+    var boot: LastReboot?
     /// The time when the last playbook step or undo script ended on the node, and the kubelet's last heartbeat at that
     /// time. Nil if none has run.
     var lastStep: StepEndTime?
@@ -61,7 +61,7 @@ package struct NodeProgress: Hashable, Sendable {
 
     /// The data about a reboot of the node. The run uses it to find out whether the kubelet has reported since the
     /// reboot.
-    struct RebootRecord: Hashable, Sendable {
+    struct LastReboot: Hashable, Sendable {
         /// The boot ID that the machine reports.
         var id: String
         var at: Instant

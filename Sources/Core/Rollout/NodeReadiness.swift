@@ -27,7 +27,7 @@ package struct NodeReadiness: Hashable, Sendable, Codable {
     }
 
     /// Records what is ready on the node now.
-    init(of node: Node, in cluster: LiveCluster) {
+    init(of node: Node, in cluster: WatchedClusterCache) {
         let pods = cluster.pods(on: node.name).filter(\.isHealthy)
         // Skip the global services of Docker Swarm, which are like DaemonSets. The run waits for the pods in this list
         // before it uncordons the node. But Swarm starts the tasks of a global service only after the uncordon, so the
@@ -43,7 +43,7 @@ package struct NodeReadiness: Hashable, Sendable, Codable {
 
     /// Describes the first component that was ready on the node before its maintenance, and is not ready again yet. Nil
     /// if all are ready.
-    func missingComponent(on node: Node, in cluster: LiveCluster) -> String? {
+    func missingComponent(on node: Node, in cluster: WatchedClusterCache) -> String? {
         let present = NodeReadiness(of: node, in: cluster)
         if let taint = node.taints.first(where: \.isNotReadyTaint) { return "it has the taint \(taint.key)" }
         if let pod = staticPods.first(where: { !present.staticPods.contains($0) }) { return "\(pod) is not Ready" }

@@ -87,7 +87,7 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case interrupted
     /// Records who asked the run to stop; an `interrupted` event follows. `who` is `USER@HOST`, or nil if unknown. If
     /// the request was a signed instruction to `evenkeel agent`, `who` names that instruction.
-    case stopRequested(by: StopRequestSource, user: String?)
+    case stopRequested(by: StopRequester, user: String?)
     /// The run has halted: no action is in progress, and none will start. `code` is nil only in journals of older
     /// releases.
     case halted(reason: String, code: HaltReasonCode? = .other)
@@ -124,7 +124,7 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case skipped(node: String, reason: String, code: SkipReasonCode? = .other)
     /// After the last wave, a pod is about to move to an emptier node. Also records how full the nodes are before the
     /// move.
-    case relocating(PodRelocation, NodeUtilizationRange)
+    case relocating(RebalancePodMove, NodeUtilizationRange)
     /// A pod was evicted to move it to an emptier node, and its workload is healthy again. `hasLeft` is false if the
     /// scheduler put the replacement pod on the same node.
     case relocated(pod: PodID, hasLeft: Bool)

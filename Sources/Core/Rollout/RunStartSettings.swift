@@ -22,7 +22,7 @@ package struct RunStartSettings: Hashable, Sendable, Codable {
 }
 
 /// The source of a request to stop a run. The journal stores the raw values.
-package enum StopRequestSource: String, Hashable, Sendable, Codable {
+package enum StopRequester: String, Hashable, Sendable, Codable {
     /// A user asked for the stop, with `evenkeel pause` or with a signed order (a signed instruction to Evenkeel's
     /// agent).
     case person

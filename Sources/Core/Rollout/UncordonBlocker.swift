@@ -47,7 +47,7 @@ enum UncordonBlocker {
 
 extension RunStateMachine {
     /// Returns why the node cannot be uncordoned yet. Nil if it can.
-    func uncordonBlocker(of node: String, _ cluster: LiveCluster) -> UncordonBlocker? {
+    func uncordonBlocker(of node: String, _ cluster: WatchedClusterCache) -> UncordonBlocker? {
         guard let liveNode = cluster.node(node), let progress = nodes[node] else { return .gone }
         if !liveNode.ready { return .notReady(message: liveNode.notReadyMessage) }
         if let boot = progress.boot, !hasReported(liveNode, since: boot) { return .noReportSinceReboot }
@@ -67,7 +67,7 @@ extension RunStateMachine {
 
     /// True if the kubelet has reported its status since the reboot. Until then, the cluster shows the node's status
     /// from before the reboot.
-    private func hasReported(_ liveNode: Node, since boot: NodeProgress.RebootRecord) -> Bool {
+    private func hasReported(_ liveNode: Node, since boot: NodeProgress.LastReboot) -> Bool {
         if liveNode.bootID == boot.id { return true }
         // The run detects a report after the reboot by a new boot ID or a new heartbeat. Not every node agent reports
         // these values. If the node has neither, treat it as having reported, because there is nothing to wait for.

@@ -27,13 +27,13 @@ extension SSHConnection {
         on group: any EventLoopGroup
     ) async throws -> SSHConnection {
         let login = try LoadedSSHCredentials(credentials)
-        let route = SSHConnectionRoute(
+        let route = SSHConnectionParameters(
             endpoint: endpoint,
             timeouts: timeouts,
             jump: jump,
             loop: jump?.loop ?? group.next()
         )
-        let log = SSHLog(endpoint: endpoint, node: node)
+        let log = SSHConnectionLogger(endpoint: endpoint, node: node)
         var attempt = 1
         while true {
             do {
@@ -53,7 +53,7 @@ extension SSHConnection {
     }
 
     private static func dial(
-        _ route: SSHConnectionRoute,
+        _ route: SSHConnectionParameters,
         login: LoadedSSHCredentials,
         hostKeys: HostKeyPolicy,
         program: OpenSSHProgram?
@@ -71,7 +71,7 @@ extension SSHConnection {
     /// - Parameter hasNoFallback: true if the `ssh` program is not available as a fallback. The fallback is used if
     ///   libssh2 does not support the server's key type in `known_hosts`.
     private static func dial(
-        _ route: SSHConnectionRoute,
+        _ route: SSHConnectionParameters,
         login: LoadedSSHCredentials,
         hostKeys: HostKeyPolicy,
         hasNoFallback: Bool
@@ -102,7 +102,7 @@ extension SSHConnection {
 
     private func handshake(limit: Duration) async throws -> SSHPublicKey {
         try await perform { [endpoint] engine, promise in
-            let operation = SSHSetupOperation(promise) { session in
+            let operation = SSHConnectionSetupOperation(promise) { session in
                 if let mismatch = session.findAlgorithmMismatch() {
                     return .done(.failure(.noCommonAlgorithm(endpoint, mismatch)))
                 }

@@ -32,7 +32,7 @@ package final class SSHConnection: Sendable {
     /// True until this side learns that the connection is closed.
     package var isOpen: Bool { !isClosed.load(ordering: .acquiring) }
 
-    var log: SSHLog { SSHLog(endpoint: endpoint, node: node.withLock { $0 }) }
+    var log: SSHConnectionLogger { SSHConnectionLogger(endpoint: endpoint, node: node.withLock { $0 }) }
 
     /// Runs a command on the server, and waits until the command ends.
     ///
@@ -53,7 +53,7 @@ package final class SSHConnection: Sendable {
         standardInput: ByteBuffer = ByteBuffer(),
         timeout: Duration? = nil,
         outputLimit: Int = 1_048_576,
-        onOutput: (@Sendable (SSHOutput) -> Void)? = nil
+        onOutput: (@Sendable (SSHOutputChunk) -> Void)? = nil
     ) async throws -> SSHCommandResult {
         let request = SSHCommandRequest(
             line: command,
@@ -86,7 +86,7 @@ package final class SSHConnection: Sendable {
         standardInput: String,
         timeout: Duration? = nil,
         outputLimit: Int = 1_048_576,
-        onOutput: (@Sendable (SSHOutput) -> Void)? = nil
+        onOutput: (@Sendable (SSHOutputChunk) -> Void)? = nil
     ) async throws -> SSHCommandResult {
         try await execute(
             command,

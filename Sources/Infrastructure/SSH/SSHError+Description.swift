@@ -132,7 +132,7 @@ extension SSHError: CustomStringConvertible {
     }
 }
 
-extension SSHTransferError {
+extension SSHUploadError {
     fileprivate var text: String {
         switch self {
         case .noSuchFile: "there is no such file or folder; check the path"

@@ -63,7 +63,7 @@ package enum SSHError: Error, Equatable, Sendable {
     /// A local file could not be read.
     case fileUnreadable(path: String, reason: String)
     /// A file on the server could not be written or read.
-    case transferFailed(SSHEndpoint, path: String, SSHTransferError)
+    case transferFailed(SSHEndpoint, path: String, SSHUploadError)
     /// A file transfer made no progress: the server was silent, or the remote file did not grow.
     case transferStalled(SSHEndpoint, after: Duration)
 

@@ -13,7 +13,7 @@ package struct LiveWaveValidator: WaveValidator {
     private let planRequest: PlanRequest
     private let run: String
     private let time: any WallClock
-    private let estimates: DurationEstimates
+    private let estimates: WaveDurationEstimates
     private let drainAhead: CountOrPercent?
 
     /// Creates a validator for the waves of one run.
@@ -39,7 +39,7 @@ package struct LiveWaveValidator: WaveValidator {
         self.drainAhead = drainAhead
         // The planner rejects pods that cannot terminate within the drain timeout. Give the planner at least the
         // default timeout here. A shorter configured timeout was already checked when the plan was made.
-        var estimates = DurationEstimates()
+        var estimates = WaveDurationEstimates()
         estimates.drainTimeout = max(estimates.drainTimeout, drainLimit / .seconds(1))
         self.estimates = estimates
     }
@@ -344,7 +344,7 @@ package struct LiveWaveValidator: WaveValidator {
         narrowed.nodeNames = nodes
         if let version { narrowed.purpose = .upgrade(to: version) }
         var estimates = estimates
-        if hasRounds { estimates.round = TimeEstimate(low: 0, high: 0) }
+        if hasRounds { estimates.round = EstimatedDurationRange(low: 0, high: 0) }
         var planner = Planner(
             cluster: cluster,
             policy: policy,

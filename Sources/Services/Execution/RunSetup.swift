@@ -5,9 +5,9 @@ package import Rollout
 
 /// Everything a run needs to know before it begins.
 package struct RunSetup: Sendable {
-    package var run: RunRecord
+    package var run: RunMetadata
     package var spec: RunSpec
-    package var jobs: [String: NodePlaybookTask]
+    package var jobs: [String: NodePlaybookSteps]
     /// The time after which the Lease expires unless it is renewed.
     package var leaseDuration: Duration
     /// The user and the process that start or resume the run. They are written to the journal in a `sessionStarted` event. If
@@ -20,7 +20,7 @@ package struct RunSetup: Sendable {
     package var holder: String
     /// The run's record in the form that is stored in the cluster. To save space, the plan in this record omits the
     /// parts that can be computed again.
-    package var storedRun: RunRecord
+    package var storedRun: RunMetadata
     package var gates: [HealthGateSettings]
     /// True if this process continues a run that another computer was executing.
     package var takesOver: Bool
@@ -33,9 +33,9 @@ package struct RunSetup: Sendable {
     package var isWatched: Bool
 
     package init(
-        run: RunRecord,
+        run: RunMetadata,
         spec: RunSpec,
-        jobs: [String: NodePlaybookTask],
+        jobs: [String: NodePlaybookSteps],
         leaseDuration: Duration = .seconds(30),
         session: RunSession? = nil,
         abortsRun: Bool = false,
@@ -69,7 +69,7 @@ package struct RunSetup: Sendable {
 }
 
 /// The playbook steps for one node, and how to reach its machine.
-package struct NodePlaybookTask: Sendable {
+package struct NodePlaybookSteps: Sendable {
     package var target: NodeSSHTarget
     /// The script that checks whether the node needs maintenance. Nil if the node is maintained without such a check.
     package var needed: String?
@@ -107,8 +107,8 @@ package struct NodePlaybookTask: Sendable {
     /// target version, which replaces the plan's target version.
     package func variables(towards version: Version?, from present: Version?) -> [String: String] {
         guard let version else { return variables }
-        var own = [PlaybookEnvironment.targetVersionName: "\(version)"]
-        if let present { own[PlaybookEnvironment.fromVersionName] = "\(present)" }
+        var own = [ScriptEnvironmentVariables.targetVersionName: "\(version)"]
+        if let present { own[ScriptEnvironmentVariables.fromVersionName] = "\(present)" }
         return variables.merging(own) { _, own in own }
     }
 }

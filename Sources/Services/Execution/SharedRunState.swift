@@ -10,7 +10,7 @@ import Support
 package struct SharedRunState: Hashable, Sendable, Codable {
     /// The record of the run. The plan in this record omits the predicted pod placements and the findings, because both
     /// can be computed again.
-    package var run: RunRecord
+    package var run: RunMetadata
     /// The Lease holder name of the computer that wrote this state to the cluster.
     package var holder: String
     /// The user who executes the run on the computer that `holder` names, as `USER@HOST`.
@@ -38,7 +38,7 @@ package struct SharedRunState: Hashable, Sendable, Codable {
     /// these events, and stored in `baseline` instead.
     var events: [RecordedEvent]
 
-    package init(run: RunRecord, holder: String, user: String, savedAt: Instant) {
+    package init(run: RunMetadata, holder: String, user: String, savedAt: Instant) {
         self.run = run
         self.holder = holder
         self.user = user

@@ -47,7 +47,7 @@ extension SSHNodeShell {
     package func checkRootAccess(_ node: NodeSSHTarget) async throws -> String? {
         let step = PlaybookStep(name: "become root", run: "true", timeout: Self.shortCommandTimeout)
         guard options.become(step, user: node.ssh.user) != .no else { return nil }
-        var work = NodeStepContext(step: step, node: node, variables: [:], rebootTimeout: .zero)
+        var work = PlaybookStepExecution(step: step, node: node, variables: [:], rebootTimeout: .zero)
         work.takesLock = false
         let tail = ScriptOutputTail(secrets: options.allSecrets)
         let end = try await executeRetryingOnce("true", work, tail)

@@ -21,7 +21,7 @@ extension SSHNodeShell {
         package var nodeRoutes: [String: NodeSSHRoute] = [:]
         /// The folder against which relative upload paths are resolved.
         package var uploadFolder = "."
-        package var transfer: SSHTransferOptions
+        package var transfer: SSHUploadOptions
         /// Secret values that must be masked in all output and reports.
         package var secrets: [String]
         /// The maximum number of connections that are being set up at the same time.
@@ -64,7 +64,7 @@ extension SSHNodeShell {
             retry: SSHRetryPolicy = SSHRetryPolicy(),
             sudoPassword: String? = nil,
             jumps: [SSHEndpoint] = [],
-            transfer: SSHTransferOptions = SSHTransferOptions(),
+            transfer: SSHUploadOptions = SSHUploadOptions(),
             secrets: [String] = [],
             rebootCommand: String = defaultRebootScript,
             bootIDFile: String = linuxBootIDFile,

@@ -11,7 +11,7 @@ extension SSHNodeShell {
     ///
     /// - Returns: the reason for a failure. Nil if the node is back.
     func reboot(
-        _ work: inout NodeStepContext,
+        _ work: inout PlaybookStepExecution,
         _ tail: ScriptOutputTail,
         _ stepGuard: StepGuard
     ) async throws -> String? {
@@ -35,7 +35,7 @@ extension SSHNodeShell {
         return next == nil ? Self.notBackMessage(work) : nil
     }
 
-    private static func notBackMessage(_ work: NodeStepContext) -> String {
+    private static func notBackMessage(_ work: PlaybookStepExecution) -> String {
         "did not come back within \(DurationSyntax.format(work.rebootTimeout))"
     }
 
@@ -45,7 +45,7 @@ extension SSHNodeShell {
     ///
     /// - Returns: the reason why the node will not reboot. Nil if the request was sent.
     private func requestReboot(
-        _ work: NodeStepContext,
+        _ work: PlaybookStepExecution,
         _ tail: ScriptOutputTail,
         _ stepGuard: StepGuard,
         until deadline: Instant

@@ -36,11 +36,11 @@ extension SSHNodeShell {
         _ steps: [PlaybookStep],
         on node: NodeSSHTarget,
         variables: [String: String],
-        progress: (@Sendable (String, SSHTransferProgress) -> Void)? = nil
+        progress: (@Sendable (String, SSHUploadProgress) -> Void)? = nil
     ) async throws -> (files: [PreUploadedFile], failure: String?) {
         var staged: [PreUploadedFile] = []
         for step in steps {
-            var work = NodeStepContext(step: step, node: node, variables: variables, rebootTimeout: .zero)
+            var work = PlaybookStepExecution(step: step, node: node, variables: variables, rebootTimeout: .zero)
             work.progress = progress
             do {
                 for transfer in try await transfers(of: work) { staged.append(try await stage(transfer, work)) }
@@ -53,7 +53,7 @@ extension SSHNodeShell {
         return (staged, nil)
     }
 
-    func stage(_ transfer: FileTransfer, _ work: NodeStepContext) async throws -> PreUploadedFile {
+    func stage(_ transfer: FileTransfer, _ work: PlaybookStepExecution) async throws -> PreUploadedFile {
         let (file, target) = (transfer.file, transfer.target)
         var outcome = PreUploadedFile.Outcome.present
         let rooted = work.forInstalling(file, at: target, mode: transfer.mode)

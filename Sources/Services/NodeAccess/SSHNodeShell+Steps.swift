@@ -23,7 +23,7 @@ extension SSHNodeShell {
         rebootedFrom: String?,
         stepGuard: StepGuard
     ) async throws -> PlaybookStepResult {
-        var work = NodeStepContext(step: step, node: node, variables: variables, rebootTimeout: rebootTimeout)
+        var work = PlaybookStepExecution(step: step, node: node, variables: variables, rebootTimeout: rebootTimeout)
         work.ticket = stepGuard.ticket
         work.reportActivity = stepGuard.onActivity
         if step.reboot { work.bootID = rebootedFrom }
@@ -72,7 +72,7 @@ extension SSHNodeShell {
     /// Runs the playbook's `needed` script, which checks whether the node needs maintenance.
     ///
     /// - Parameter takesLock: true to take the node's script lock, which allows only one Evenkeel script at a time; see
-    ///   ``NodeStepContext/takesLock``.
+    ///   ``PlaybookStepExecution/takesLock``.
     package func ask(
         needed script: String,
         on node: NodeSSHTarget,
@@ -80,7 +80,7 @@ extension SSHNodeShell {
         takesLock: Bool
     ) async throws -> PlaybookStepResult {
         let step = PlaybookStep(name: "needed", check: script)
-        var work = NodeStepContext(step: step, node: node, variables: variables, rebootTimeout: .zero)
+        var work = PlaybookStepExecution(step: step, node: node, variables: variables, rebootTimeout: .zero)
         (work.isYesNoScript, work.takesLock) = (true, takesLock)
         let tail = ScriptOutputTail(secrets: options.allSecrets)
         let end = try await executeRetryingOnce(script, work, tail)
@@ -101,7 +101,7 @@ extension SSHNodeShell {
     ///
     /// - Returns: the reason for a failure. Nil on success.
     private func runAttempt(
-        _ work: inout NodeStepContext,
+        _ work: inout PlaybookStepExecution,
         _ tail: ScriptOutputTail,
         _ stepGuard: StepGuard
     ) async throws -> String? {
@@ -138,7 +138,7 @@ extension SSHNodeShell {
     ///
     /// - Returns: the report of the failed step, with the reason and the result of the undo.
     private func undoAndReport(
-        _ work: NodeStepContext,
+        _ work: PlaybookStepExecution,
         _ attempts: Int,
         _ tail: ScriptOutputTail,
         _ stepGuard: StepGuard,
@@ -163,7 +163,7 @@ extension SSHNodeShell {
 
     // MARK: Scripts
 
-    private func isDone(_ work: NodeStepContext) async throws -> Bool {
+    private func isDone(_ work: PlaybookStepExecution) async throws -> Bool {
         guard let check = work.step.check else { return false }
         let end = try await executeRetryingOnce(check, work, ScriptOutputTail(secrets: options.allSecrets))
         if case .connectionLost(let error) = end { throw error }
@@ -173,7 +173,7 @@ extension SSHNodeShell {
     /// Finds out whether a script succeeded although its SSH connection was lost. Reads the exit result that the script
     /// has saved on the node, then runs the step's `check` script. Returns nil if the script succeeded, and otherwise
     /// the reason for the failure.
-    private func failureUnlessDone(_ work: NodeStepContext, _ failure: String) async throws -> String? {
+    private func failureUnlessDone(_ work: PlaybookStepExecution, _ failure: String) async throws -> String? {
         do {
             if let ticket = work.ticket {
                 let query = StepGuard(ticket: ticket.forStatusQuery)
@@ -193,7 +193,7 @@ extension SSHNodeShell {
     /// Runs a script, and runs it again if the connection was lost. Use it only for scripts that are safe to repeat.
     func executeRetryingOnce(
         _ script: String,
-        _ work: NodeStepContext,
+        _ work: PlaybookStepExecution,
         _ tail: ScriptOutputTail,
         by stepGuard: StepGuard? = nil
     ) async throws -> RemoteScriptResult {
@@ -212,7 +212,7 @@ extension SSHNodeShell {
     /// - Throws: `StepSupersededError` if a later run has already worked on the node.
     func execute(
         _ script: String,
-        _ work: NodeStepContext,
+        _ work: PlaybookStepExecution,
         _ tail: ScriptOutputTail,
         by stepGuard: StepGuard? = nil
     ) async throws -> RemoteScriptResult {
@@ -238,7 +238,7 @@ extension SSHNodeShell {
     /// Evenkeel also enforces the timeout locally, with an added margin.
     private func executeUnlessBusy(
         _ script: String,
-        _ work: NodeStepContext,
+        _ work: PlaybookStepExecution,
         _ tail: ScriptOutputTail,
         _ ticket: ScriptFencingToken?
     ) async throws -> RemoteScriptResult {
@@ -284,7 +284,7 @@ extension SSHNodeShell {
 }
 
 /// The inputs and the state of one playbook step on one node.
-struct NodeStepContext {
+struct PlaybookStepExecution {
     var step: PlaybookStep
     var node: NodeSSHTarget
     var variables: [String: String]
@@ -304,10 +304,10 @@ struct NodeStepContext {
     /// Called when the step starts a script, starts a reboot, or begins to wait for something.
     var reportActivity: @Sendable (StepActivity) -> Void = { _ in }
     /// Called with the local path and the progress of each upload.
-    var progress: (@Sendable (String, SSHTransferProgress) -> Void)?
+    var progress: (@Sendable (String, SSHUploadProgress) -> Void)?
 }
 
-extension SSHOutput {
+extension SSHOutputChunk {
     fileprivate var isFencingRejection: Bool {
         guard case .standardError(let bytes) = self else { return false }
         return ScriptFencingToken.RejectionReason.allCases.contains { bytes.starts(with: $0.marker.utf8) }
@@ -325,7 +325,7 @@ extension SSHCommandResult {
 }
 
 extension PlaybookStepResult {
-    fileprivate init(_ work: NodeStepContext, attempts: Int, output: String, failure: String?) {
+    fileprivate init(_ work: PlaybookStepExecution, attempts: Int, output: String, failure: String?) {
         self.init(
             name: work.step.name,
             outcome: failure == nil ? .done : .failed,

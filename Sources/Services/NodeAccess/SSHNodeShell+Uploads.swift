@@ -8,7 +8,7 @@ extension SSHNodeShell {
     /// Uploads all files of the playbook step to the node.
     ///
     /// - Returns: the reason why a file could not be uploaded. Nil on success.
-    func upload(_ work: NodeStepContext) async throws -> String? {
+    func upload(_ work: PlaybookStepExecution) async throws -> String? {
         do {
             for transfer in try await transfers(of: work) {
                 try await put(transfer.file, at: transfer.target, mode: transfer.mode, work)
@@ -22,13 +22,13 @@ extension SSHNodeShell {
     }
 
     /// Every file that the step sends.
-    func transfers(of work: NodeStepContext) async throws -> [FileTransfer] {
+    func transfers(of work: PlaybookStepExecution) async throws -> [FileTransfer] {
         var all: [FileTransfer] = []
         for upload in work.uploads { all += try await transfers(of: upload, work) }
         return all
     }
 
-    private func transfers(of upload: PlaybookUpload, _ work: NodeStepContext) async throws -> [FileTransfer] {
+    private func transfers(of upload: PlaybookUpload, _ work: PlaybookStepExecution) async throws -> [FileTransfer] {
         let path = path(upload.file.expanded(with: work.variables))
         let target = upload.target.expanded(with: work.variables)
         guard target.hasPrefix("/"), upload.isFolder || !target.hasSuffix("/") else {
@@ -44,7 +44,7 @@ extension SSHNodeShell {
 
     private func transfers(ofFolder folder: String, to target: String, mode: UInt32) async throws -> [FileTransfer] {
         let names: [String]
-        do { names = try LocalFolder.files(in: folder) } catch { throw UploadError("\(error)") }
+        do { names = try UploadSourceFolder.files(in: folder) } catch { throw UploadError("\(error)") }
         let prefix = target.hasSuffix("/") ? target : "\(target)/"
         var all: [FileTransfer] = []
         for name in names {
@@ -59,7 +59,12 @@ extension SSHNodeShell {
 
     /// Installs a file at its target path. Uses the copy that was uploaded in advance, if there is one. Otherwise
     /// uploads the file now: directly to the target, or through the staging folder if the step uses sudo.
-    private func put(_ file: SSHLocalFile, at target: String, mode: UInt32, _ work: NodeStepContext) async throws {
+    private func put(
+        _ file: UploadSourceFile,
+        at target: String,
+        mode: UInt32,
+        _ work: PlaybookStepExecution
+    ) async throws {
         let installContext = work.forInstalling(file, at: target, mode: mode)
         switch try await status(of: Self.installStagedScript, installContext) {
         case .exited(.status(0), _): return
@@ -78,7 +83,7 @@ extension SSHNodeShell {
     }
 
     /// Runs a script that is safe to repeat, and returns how it ended.
-    func status(of script: String, _ work: NodeStepContext) async throws -> RemoteScriptResult {
+    func status(of script: String, _ work: PlaybookStepExecution) async throws -> RemoteScriptResult {
         let end = try await executeRetryingOnce(script, work, ScriptOutputTail(secrets: []))
         if case .connectionLost(let error) = end { throw error }
         return end
@@ -110,10 +115,10 @@ extension SSHNodeShell {
 
     /// Uploads a file. If the connection breaks, reconnects and resumes.
     func send(
-        _ file: SSHLocalFile,
+        _ file: UploadSourceFile,
         to target: String,
         permissions: UInt32,
-        _ work: NodeStepContext
+        _ work: PlaybookStepExecution
     ) async throws -> SSHUploadResult {
         var transfer = options.transfer
         if let progress = work.progress { transfer.onProgress = { progress(file.path, $0) } }
@@ -135,7 +140,7 @@ extension SSHNodeShell {
 
 /// A local file, and its target path and mode on the node.
 struct FileTransfer {
-    var file: SSHLocalFile
+    var file: UploadSourceFile
     var target: String
     var mode: UInt32
 }
@@ -147,18 +152,18 @@ struct UploadError: Error, CustomStringConvertible {
     init(_ description: String) { self.description = description }
 }
 
-extension NodeStepContext {
+extension PlaybookStepExecution {
     /// The files that the step uploads. A file name can come from a playbook input. If that input has no value, the
     /// name is empty, and the upload is left out.
     var uploads: [PlaybookUpload] { step.uploads.filter { !$0.file.expanded(with: variables).isEmpty } }
 
     /// The path on the node at which an uploaded file is kept until a step installs it. The path is relative to the
     /// login user's home folder. Each node has its own subfolder, because nodes may share a home folder.
-    func stagingPath(_ file: SSHLocalFile) -> String { ".evenkeel/\(node.node)/\(file.sha256)" }
+    func stagingPath(_ file: UploadSourceFile) -> String { ".evenkeel/\(node.node)/\(file.sha256)" }
 
     /// A copy of this context, with environment variables that describe one uploaded file. The scripts that check and
     /// install the file use these variables.
-    func forInstalling(_ file: SSHLocalFile, at target: String, mode: UInt32) -> NodeStepContext {
+    func forInstalling(_ file: UploadSourceFile, at target: String, mode: UInt32) -> PlaybookStepExecution {
         var work = self
         work.variables = [
             "TARGET": target, "STAGED": stagingPath(file), "DIGEST": file.sha256, "MODE": String(mode, radix: 8),

@@ -9,11 +9,11 @@ package actor SSHNodeShell: NodeShell {
     let options: Options
     let time: any WallClock
     private let group: any EventLoopGroup
-    private let loginSemaphore: LoginSemaphore
+    private let loginSemaphore: SSHLoginSemaphore
     var connections: [NodeSSHTarget: SSHConnection] = [:]
     /// The pools of connections to jump hosts: one pool for each chain of jump hosts.
     private var jumpPools: [[SSHEndpoint]: JumpHostConnectionPool] = [:]
-    let files = LocalFileCache()
+    let files = UploadSourceFileCache()
     private var isClosed = false
 
     /// Creates the shell. Connections to nodes are opened later, when they are needed.
@@ -23,7 +23,7 @@ package actor SSHNodeShell: NodeShell {
         self.options = options
         self.time = time
         self.group = group
-        loginSemaphore = LoginSemaphore(slots: options.maxConcurrentLogins)
+        loginSemaphore = SSHLoginSemaphore(slots: options.maxConcurrentLogins)
     }
 
     /// Tests SSH access to the node: connects, logs in, and runs a command that does nothing.

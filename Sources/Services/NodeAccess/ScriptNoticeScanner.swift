@@ -28,7 +28,7 @@ final class ScriptNoticeScanner: Sendable {
         self.notify = notify
     }
 
-    func append(_ output: SSHOutput) {
+    func append(_ output: SSHOutputChunk) {
         switch output {
         case .standardOutput(let bytes): append(bytes, to: 0)
         case .standardError(let bytes): append(bytes, to: 1)

@@ -24,7 +24,7 @@ final class ScriptOutputTail: Sendable {
         self.notices = notices
     }
 
-    func append(_ output: SSHOutput) {
+    func append(_ output: SSHOutputChunk) {
         notices?.append(output)
         switch output {
         case .standardOutput(let bytes), .standardError(let bytes): append(bytes)

@@ -22,7 +22,7 @@ package struct AgentClusterInfo: Hashable, Sendable, Codable {
     ///
     /// - Parameter runs: the state folder.
     package static func lastKnown(in runs: String) throws -> AgentClusterInfo? {
-        try AgentState.read(from: SiteAgent.recordFile(in: runs)).cluster
+        try PersistedAgentState.read(from: RemoteSiteAgent.recordFile(in: runs)).cluster
     }
 
     private enum CodingKeys: String, CodingKey {

@@ -43,7 +43,7 @@ package struct AgentCommandRunner: Sendable {
     private static var currentExecutable: String { Bundle.main.executablePath ?? CommandLine.arguments[0] }
 
     /// True if this file is the Evenkeel executable that the agent runs now, or will run after its next start.
-    func isInUse(_ file: AgentOrderAttachment) -> Bool {
+    func isInUse(_ file: WorkOrderAttachment) -> Bool {
         selfUpdate.selectedDigest == file.sha256 || file.matchesFile(at: Self.currentExecutable)
     }
 

@@ -7,9 +7,9 @@ struct DoctorFindingCounts {
     /// Lines such as `2 warnings: unhealthy-pod`, the most severe first.
     let lines: [String]
 
-    private struct DoctorOutput: Decodable { var findings: [Entry] }
+    private struct DoctorOutput: Decodable { var findings: [CheckAndSeverity] }
 
-    private struct Entry: Decodable, Hashable {
+    private struct CheckAndSeverity: Decodable, Hashable {
         var check: String
         var severity: String
     }
@@ -19,9 +19,9 @@ struct DoctorFindingCounts {
             lines = ["the check has failed: run `evenkeel doctor` at the site"]
             return
         }
-        var counts: [Entry: Int] = [:]
+        var counts: [CheckAndSeverity: Int] = [:]
         for entry in diagnosis.findings { counts[entry, default: 0] += 1 }
-        var seen: Set<Entry> = []
+        var seen: Set<CheckAndSeverity> = []
         lines = diagnosis.findings.filter { seen.insert($0).inserted }.map { entry in
             let count = counts[entry, default: 0]
             let isPlural = count > 1 && entry.severity != "broken"

@@ -11,7 +11,7 @@ struct LastReportHashes: Codable {
     var contentDigest: String
     var at: Instant
 
-    init(_ report: SiteReport) throws {
+    init(_ report: RemoteSiteReport) throws {
         var report = report
         at = report.at
         (report.number, report.at, report.availability) = (0, Instant(milliseconds: 0), nil)

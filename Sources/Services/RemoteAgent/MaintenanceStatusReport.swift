@@ -5,7 +5,7 @@ import Execution
 /// of nodes and workloads may appear only in the fields that give a reason.
 package struct MaintenanceStatusReport: Hashable, Sendable, Codable {
     /// The status of one scheduled maintenance that an order (a signed instruction for the agent) has set up.
-    package struct Entry: Hashable, Sendable, Codable {
+    package struct ScheduleStatus: Hashable, Sendable, Codable {
         package var name: String
         /// The result of the last maintenance window, as in `evenkeel status --output json`. Nil before the first
         /// window.
@@ -32,7 +32,7 @@ package struct MaintenanceStatusReport: Hashable, Sendable, Codable {
         }
     }
 
-    package var entries: [Entry] = []
+    package var entries: [ScheduleStatus] = []
     /// The number of notifications that are not yet delivered to a hook (a webhook or command). The agent's report has
     /// only this number, because the texts of the notifications must not leave the cluster's site.
     package var undeliveredNotices = 0
@@ -43,14 +43,14 @@ package struct MaintenanceStatusReport: Hashable, Sendable, Codable {
 extension MaintenanceStatusReport {
     /// Builds the report from the saved state of the maintenance scheduler. Omits scheduled maintenances that were
     /// removed or revoked. They never run again, so their last result would otherwise stay in the report forever.
-    init(_ record: MaintenanceRecord) {
-        entries = (record.accountedUntil ?? [:]).keys.sorted().map { Entry($0, in: record) }
+    init(_ record: UnattendedMaintenanceState) {
+        entries = (record.accountedUntil ?? [:]).keys.sorted().map { ScheduleStatus($0, in: record) }
         undeliveredNotices = record.notices?.count ?? 0
     }
 }
 
-extension MaintenanceStatusReport.Entry {
-    fileprivate init(_ name: String, in record: MaintenanceRecord) {
+extension MaintenanceStatusReport.ScheduleStatus {
+    fileprivate init(_ name: String, in record: UnattendedMaintenanceState) {
         self.init(name: name, lastSuccess: record.lastSuccess?[name], blockedReason: record.open?[name]?.problem)
         isPaused = record.open?[name]?.isPaused ?? false
         let outcomes = (record.outcomes ?? []).filter { $0.maintenance == name }

@@ -27,12 +27,12 @@ package struct PlaybookFilesToUpload: Sendable {
         var found: Set<String> = []
         for upload in playbook.distinctSteps.flatMap(\.uploads) {
             let names = Set(upload.file.variableNames ?? [])
-            guard names.isDisjoint(with: ["RUN_ID", PlaybookEnvironment.fromVersionName]) else {
+            guard names.isDisjoint(with: ["RUN_ID", ScriptEnvironmentVariables.fromVersionName]) else {
                 throw UserError("\(attached.file): only the site knows which file \(upload.file.text) is")
             }
             for node in names.contains("NODE") ? plan.nodes : [""] {
                 for role in names.contains("ROLE") ? PlaybookNodeRole.allCases : [.worker] {
-                    var environment = PlaybookEnvironment(
+                    var environment = ScriptEnvironmentVariables(
                         node: node,
                         role: role,
                         targetVersion: plan.request.installedVersion?.description ?? "",
@@ -59,8 +59,8 @@ package struct PlaybookFilesToUpload: Sendable {
     /// folder may exist only on the remote computer that will execute the plan.
     private static func files(inFolder path: String, from folder: String) throws -> [String] {
         let resolved = localPath(of: path, from: folder)
-        guard !path.isEmpty, LocalFolder.exists(at: resolved) else { return [path] }
-        return try LocalFolder.files(in: resolved).map { path.hasSuffix("/") ? path + $0 : "\(path)/\($0)" }
+        guard !path.isEmpty, UploadSourceFolder.exists(at: resolved) else { return [path] }
+        return try UploadSourceFolder.files(in: resolved).map { path.hasSuffix("/") ? path + $0 : "\(path)/\($0)" }
     }
 }
 

@@ -16,8 +16,8 @@ package struct SignedDocument: Hashable, Sendable {
 
     /// Splits a file into the signed document and its signatures.
     ///
-    /// - Throws: `AgentOrderRejectedError` if there is other text between the signatures.
-    package init(fileContents: Data) throws(AgentOrderRejectedError) {
+    /// - Throws: `WorkOrderRejectedError` if there is other text between the signatures.
+    package init(fileContents: Data) throws(WorkOrderRejectedError) {
         guard let first = fileContents.range(of: Data(Self.begin.utf8)) else {
             self.init(payload: fileContents)
             return
@@ -26,7 +26,7 @@ package struct SignedDocument: Hashable, Sendable {
         var signatures: [String] = []
         for part in rest.components(separatedBy: Self.end + "\n") where !part.isEmpty {
             guard part.hasPrefix(Self.begin) else {
-                throw AgentOrderRejectedError("has something else among its signatures")
+                throw WorkOrderRejectedError("has something else among its signatures")
             }
             signatures.append(part + Self.end + "\n")
         }
@@ -43,10 +43,10 @@ package struct SignedDocument: Hashable, Sendable {
     var digest: String { SHA256.digest(of: payload).hexadecimal }
 
     /// Decodes the payload. Does not verify the signatures.
-    package func read<Value: Decodable>(_ type: Value.Type) throws(AgentOrderRejectedError) -> Value {
+    package func read<Value: Decodable>(_ type: Value.Type) throws(WorkOrderRejectedError) -> Value {
         do { return try JSONDecoder().decode(type, from: payload) } catch {
             DebugLog.dropped(error)
-            throw AgentOrderRejectedError("is not a complete order or report of Evenkeel")
+            throw WorkOrderRejectedError("is not a complete order or report of Evenkeel")
         }
     }
 

@@ -34,7 +34,7 @@ package struct MeasuredDurations: Sendable {
     /// Estimates each duration as the range from the 10th to the 90th percentile, if there are at least five
     /// measurements. A node whose maintenance was measured at least twice gets its own range of maintenance times.
     /// Durations with too few measurements come from `defaults`.
-    package func estimates(over defaults: DurationEstimates = DurationEstimates()) -> DurationEstimates {
+    package func estimates(over defaults: WaveDurationEstimates = WaveDurationEstimates()) -> WaveDurationEstimates {
         var estimates = defaults
         if maintenanceSeconds.count >= Self.minSamples { estimates.maintenance = Self.range(of: maintenanceSeconds) }
         if drainSeconds.count >= Self.minSamples { estimates.round = Self.range(of: drainSeconds) }
@@ -43,7 +43,8 @@ package struct MeasuredDurations: Sendable {
         for (node, seconds) in maintenanceSecondsByNode where seconds.count >= Self.minSamplesPerNode {
             let mean = seconds.reduce(0, +) / Double(seconds.count)
             estimates.maintenanceByNode[node] =
-                shares.map { TimeEstimate(low: mean * $0.low, high: mean * $0.high) } ?? Self.range(of: seconds)
+                shares.map { EstimatedDurationRange(low: mean * $0.low, high: mean * $0.high) }
+                ?? Self.range(of: seconds)
         }
         return estimates
     }
@@ -54,7 +55,7 @@ package struct MeasuredDurations: Sendable {
     ///
     /// The factors of all nodes are combined, because two or three measurements of one node would give too narrow a
     /// range.
-    private var relativeSpread: TimeEstimate? {
+    private var relativeSpread: EstimatedDurationRange? {
         let shares = maintenanceSecondsByNode.values.flatMap { seconds in
             let (sum, others) = (seconds.reduce(0, +), Double(seconds.count - 1))
             return others < 1 ? [] : seconds.map { $0 * others / (sum - $0) }
@@ -62,9 +63,9 @@ package struct MeasuredDurations: Sendable {
         return shares.count < Self.minSamples ? nil : Self.range(of: shares)
     }
 
-    private static func range(of seconds: [Double]) -> TimeEstimate {
+    private static func range(of seconds: [Double]) -> EstimatedDurationRange {
         let sorted = seconds.sorted()
         let last = sorted.count - 1
-        return TimeEstimate(low: sorted[last / 10], high: sorted[last - last / 10])
+        return EstimatedDurationRange(low: sorted[last / 10], high: sorted[last - last / 10])
     }
 }

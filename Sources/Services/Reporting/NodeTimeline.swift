@@ -7,7 +7,7 @@ struct NodeTimeline {
     typealias Part = AvailabilityReport.MaintenancePhaseInterval.MaintenancePhase
 
     /// One execution of a playbook step, including its retries.
-    struct StepTiming {
+    struct PlaybookStepTiming {
         var step: Int
         var report: PlaybookStepResult
         var interval: TimeRange
@@ -26,10 +26,10 @@ struct NodeTimeline {
     private(set) var state = NodePhase.pending
     private(set) var outOfService = Duration.zero
     private var durations: [Part: Duration] = [:]
-    private var steps: [Int: SingleRunReport.Step] = [:]
+    private var steps: [Int: SingleRunReport.PlaybookStepSummary] = [:]
     private(set) var spans: [(part: Part, interval: TimeRange)] = []
     private(set) var outOfServicePeriods: [OutOfServicePeriod] = []
-    private(set) var stepTimes: [StepTiming] = []
+    private(set) var stepTimes: [PlaybookStepTiming] = []
 
     private var cordonedAt: Instant?
     private var part: (kind: Part, since: Instant)?
@@ -144,12 +144,12 @@ struct NodeTimeline {
 
     mutating func add(_ report: PlaybookStepResult, as step: Int, at instant: Instant) {
         stepTimes.append(
-            StepTiming(step: step, report: report, interval: TimeRange(from: stepSince ?? instant, to: instant))
+            PlaybookStepTiming(step: step, report: report, interval: TimeRange(from: stepSince ?? instant, to: instant))
         )
         stepSince = instant
         if part?.kind == .reboot { enter(.service, state, at: instant) }
         let times = stepTimes.filter { $0.step == step }
-        steps[step] = SingleRunReport.Step(
+        steps[step] = SingleRunReport.PlaybookStepSummary(
             name: report.name,
             outcome: report.outcome,
             attempts: times.reduce(0) { $0 + $1.report.attempts },

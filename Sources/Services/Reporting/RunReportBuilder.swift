@@ -5,13 +5,13 @@ import Rollout
 
 /// Builds the reports of one run from its journal and the records of `evenkeel watch`.
 package struct RunReportBuilder: Sendable {
-    private let entry: AvailabilityHistory.RunEntry
+    private let entry: AvailabilityHistory.JournaledRun
     private let watch: RecordedClusterHealth
     private let probes: [ProbeMeasurements]
     private let now: Instant
 
     package init(
-        _ entry: AvailabilityHistory.RunEntry,
+        _ entry: AvailabilityHistory.JournaledRun,
         watch: RecordedClusterHealth = RecordedClusterHealth(),
         probes: [ProbeMeasurements] = [],
         now: Instant

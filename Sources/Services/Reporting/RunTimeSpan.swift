@@ -20,7 +20,8 @@ struct RunTimeSpan {
     ///
     /// - Parameter isActive: false if no process is executing the run. An unfinished run then ends with its last
     ///   journal entry.
-    init(of run: RunRecord, events: [RecordedEvent], samples: [RunHealthSample], now: Instant, isActive: Bool = true) {
+    init(of run: RunMetadata, events: [RecordedEvent], samples: [RunHealthSample], now: Instant, isActive: Bool = true)
+    {
         let start = min(run.startedAt, events.first?.at ?? run.startedAt)
         interval = TimeRange(from: start, to: max(start, now))
         var lastSeen = start

@@ -14,7 +14,7 @@ extension SingleRunReport {
     ///   - isActive: false if no process is executing the run. The run then counts as unobserved after its last journal
     ///     entry.
     package init(
-        run: RunRecord,
+        run: RunMetadata,
         plan: Plan,
         events: [RecordedEvent],
         samples: [RunHealthSample],
@@ -23,7 +23,7 @@ extension SingleRunReport {
         now: Instant,
         isActive: Bool = true
     ) {
-        var entry = AvailabilityHistory.RunEntry(run: run, plan: plan, events: events, samples: samples)
+        var entry = AvailabilityHistory.JournaledRun(run: run, plan: plan, events: events, samples: samples)
         entry.isActive = isActive
         let history = AvailabilityHistory(cluster: run.cluster, watch: watch, runs: [entry], now: now)
         let (window, timelines) = (history.runs[0].window, history.runs[0].nodeTimelines)
@@ -36,7 +36,7 @@ extension SingleRunReport {
         self.probes = probes.sorted { $0.id < $1.id }.map { record in
             let ready = history.workloads.first { "\($0.key.namespace)/\($0.key.name)" == record.id.workload }
                 .map { AvailabilityTotals(own: $0.value, window: time, maintenance: maintenance) }
-            return AvailabilityReport.Probe(record, in: time, maintenance: maintenance, ready: ready)
+            return AvailabilityReport.ProbeStatistics(record, in: time, maintenance: maintenance, ready: ready)
         }
         workloads = history.workloads(in: time)
         let firstCordon = events.first { if case .cordoned = $0.event { true } else { false } }?.at
@@ -44,7 +44,7 @@ extension SingleRunReport {
         leftOut = SkippedNodeEntry.all(of: plan, events)
         nodesNotReady = history.runs[0].nodesNotReady(about: .everything) ?? []
         nodesUnproven = timelines.unprovenNodes ?? []
-        notices = ScriptNotice.all(in: events)
+        notices = PlaybookStepNotice.all(in: events)
         evictions = Self.evictions(events)
         refusals = events.count { if case .evictionRefused = $0.event { true } else { false } }
         mttr = ReliabilityMetrics.toRepair(history.outages(in: time))?.seconds
@@ -96,7 +96,7 @@ extension SingleRunReport {
 }
 
 extension SingleRunReport.Run {
-    fileprivate init(_ run: RunRecord, _ window: RunTimeSpan) {
+    fileprivate init(_ run: RunMetadata, _ window: RunTimeSpan) {
         self.init(
             id: run.id,
             cluster: run.cluster,

@@ -18,7 +18,7 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
     /// The nodes that are back in service, but have not yet shown that they can start a pod.
     package var nodesUnproven: [String]
     /// The lines that playbook steps wrote for the report.
-    package var notices: [ScriptNotice]
+    package var notices: [PlaybookStepNotice]
     /// The number of pods whose eviction or deletion the API server accepted.
     package var evictions: Int
     /// The number of eviction requests that the API server refused temporarily.
@@ -38,7 +38,7 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
     /// The outages and PDB violations that had already begun when the first node was cordoned.
     package var before: PreexistingDowntime
     /// The results of external probes, sorted by workload and name.
-    package var probes: [AvailabilityReport.Probe]
+    package var probes: [AvailabilityReport.ProbeStatistics]
 
     package struct Run: Hashable, Sendable, Codable {
         package enum State: String, Hashable, Sendable, Codable, CaseIterable {
@@ -88,10 +88,10 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
         package var recovery: Double
         /// The number of pods that were evicted from the node.
         package var evictions: Int
-        package var steps: [Step]
+        package var steps: [PlaybookStepSummary]
     }
 
-    package struct Step: Hashable, Sendable, Codable {
+    package struct PlaybookStepSummary: Hashable, Sendable, Codable {
         package var name: String
         /// The outcome of the step's last execution.
         package var outcome: PlaybookStepResult.Outcome

@@ -34,14 +34,14 @@ enum HealthSampleRow {
         )
     }
 
-    private static func names(_ subject: RunHealthSample.MonitoredObject) -> (String, String) {
+    private static func names(_ subject: RunHealthSample.WorkloadOrPDB) -> (String, String) {
         switch subject {
         case .workload(let id): ("workload", id.description)
         case .budget(let id): ("budget", id.description)
         }
     }
 
-    private static func subject(kind: String, name: String) -> RunHealthSample.MonitoredObject? {
+    private static func subject(kind: String, name: String) -> RunHealthSample.WorkloadOrPDB? {
         switch kind {
         case "workload": WorkloadID(name).map { .workload($0) }
         case "budget": BudgetID(name).map { .budget($0) }

@@ -20,8 +20,10 @@ enum JournalSchema {
         // file, only the table of migrations may exist.
         let others = "SELECT count(*) FROM sqlite_master WHERE tbl_name <> 'grdb_migrations'"
         let tables = try Int.fetchOne(db, sql: others) ?? 0
-        guard id == applicationID || (id == 0 && tables == 0) else { throw HistoryError.foreignFile(file: file) }
-        if try migrator.hasBeenSuperseded(db) { throw HistoryError.newerSchema(file: file) }
+        guard id == applicationID || (id == 0 && tables == 0) else {
+            throw HistoryDatabaseError.foreignFile(file: file)
+        }
+        if try migrator.hasBeenSuperseded(db) { throw HistoryDatabaseError.newerSchema(file: file) }
     }
 
     /// Adds the checksum column. Entries of older releases have no checksum.

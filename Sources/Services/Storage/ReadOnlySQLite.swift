@@ -41,7 +41,7 @@ enum ReadOnlySQLite {
         defer { tryOrLog { try files.removeItem(atPath: folder) } }
         for suffix in ["", "-wal"] where files.fileExists(atPath: path + suffix) {
             guard access(path + suffix, R_OK) == 0 else {
-                throw HistoryError.cannotOpen(file: path + suffix, reason: String(cString: strerror(errno)))
+                throw HistoryDatabaseError.cannotOpen(file: path + suffix, reason: String(cString: strerror(errno)))
             }
             let content = try Data(contentsOf: URL(filePath: path + suffix))
             try content.write(to: URL(filePath: folder + "/record" + suffix))

@@ -20,7 +20,7 @@ enum RowChecksum {
 }
 
 /// Inserts events in order, each with its checksum.
-struct EventRowWriter {
+struct RunEventRowWriter {
     /// The sequence number of the last event. 0 before the first.
     private(set) var sequence: Int64 = 0
     private var checksum: Int64 = 0

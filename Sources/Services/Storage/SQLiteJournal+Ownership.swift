@@ -19,7 +19,7 @@ extension SQLiteJournal: TransferableRunJournal {
     ///   - term: the ID of the previous computer's `RunOwnership`. Nil if that computer did not store one.
     ///   - instant: the time up to which the copied events are complete.
     package func takeOver(
-        _ run: RunRecord,
+        _ run: RunMetadata,
         events: [RecordedEvent],
         from term: String?,
         until instant: Instant
@@ -38,7 +38,7 @@ extension SQLiteJournal: TransferableRunJournal {
     /// Records in this journal that another computer has taken a run over and has ended it. The events come from the
     /// copy of the run's state in the cluster.
     package func recordRemoteEnd(
-        _ run: RunRecord,
+        _ run: RunMetadata,
         events: [RecordedEvent],
         of term: String,
         until instant: Instant
@@ -73,7 +73,7 @@ extension SQLiteJournal: TransferableRunJournal {
         key: String,
         _ db: Database
     ) throws -> Int64 {
-        var last = EventRowWriter()
+        var last = RunEventRowWriter()
         for (entry, text) in entries {
             try last.insert(
                 text,

@@ -5,10 +5,10 @@ package import Rollout
 
 extension SQLiteJournal: RunJournal {
     /// Records the start of a run. Does nothing if the same run is already recorded.
-    package func begin(_ run: RunRecord) async throws {
+    package func begin(_ run: RunMetadata) async throws {
         try await write { [file] db in
             if let known = try Self.run(run.id, db) {
-                guard known == run else { throw HistoryError.runExists(file: file, run: run.id) }
+                guard known == run else { throw HistoryDatabaseError.runExists(file: file, run: run.id) }
                 return
             }
             try Self.insert(run, db)
@@ -16,7 +16,7 @@ extension SQLiteJournal: RunJournal {
         }
     }
 
-    static func insert(_ run: RunRecord, _ db: Database) throws {
+    static func insert(_ run: RunMetadata, _ db: Database) throws {
         try db.execute(
             sql: "INSERT OR IGNORE INTO runs (id, started_at, started_by, cluster, plan) VALUES (?, ?, ?, ?, ?)",
             arguments: [run.id, run.startedAt.milliseconds, run.startedBy, run.cluster, run.plan]
@@ -38,7 +38,7 @@ extension SQLiteJournal: RunJournal {
         let text = try Self.text(event)
         try await write { [file] db in
             try Self.require(run, db, file)
-            var writer = try EventRowWriter(after: run, db)
+            var writer = try RunEventRowWriter(after: run, db)
             try writer.insert(
                 text,
                 kind: Self.kind(in: text),
@@ -60,7 +60,7 @@ extension SQLiteJournal: RunJournal {
         }
     }
 
-    package func runs() async throws -> [RunRecord] {
+    package func runs() async throws -> [RunMetadata] {
         try await read { db in
             // List each run only once. If a run was taken over by another computer, the table `runs` has an extra row
             // for each earlier period of execution. Exclude these rows.
@@ -73,7 +73,7 @@ extension SQLiteJournal: RunJournal {
         }
     }
 
-    package func lastRun() async throws -> RunRecord? {
+    package func lastRun() async throws -> RunMetadata? {
         try await read { db in
             let sql = """
                 SELECT runs.* FROM runs JOIN (\(Self.ownOwnerships)) AS own ON own.key = runs.id
@@ -121,7 +121,7 @@ extension SQLiteJournal: RunJournal {
                 let bounds: StatementArguments = [part.key, part.until ?? .max]
                 return try Row.fetchAll(db, sql: sql, arguments: bounds + StatementArguments(names ?? [])).map { row in
                     guard let sample = HealthSampleRow.sample(row) else {
-                        throw HistoryError.unreadable(file: file, run: run, sequence: row["sequence"])
+                        throw HistoryDatabaseError.unreadable(file: file, run: run, sequence: row["sequence"])
                     }
                     return sample
                 }
@@ -194,10 +194,10 @@ extension SQLiteJournal {
 
     /// Returns the run with this ID.
     ///
-    /// - Throws: `HistoryError.noSuchRun`.
-    package func run(_ id: String) async throws -> RunRecord {
+    /// - Throws: `HistoryDatabaseError.noSuchRun`.
+    package func run(_ id: String) async throws -> RunMetadata {
         try await read { [file] db in
-            guard let run = try Self.run(id, db) else { throw HistoryError.noSuchRun(file: file, run: id) }
+            guard let run = try Self.run(id, db) else { throw HistoryDatabaseError.noSuchRun(file: file, run: id) }
             return run
         }
     }
@@ -212,12 +212,12 @@ extension SQLiteJournal {
 // MARK: - Rows
 
 extension SQLiteJournal {
-    private static func run(_ id: String, _ db: Database) throws -> RunRecord? {
+    private static func run(_ id: String, _ db: Database) throws -> RunMetadata? {
         try Row.fetchOne(db, sql: "SELECT * FROM runs WHERE id = ?", arguments: [id]).map(run)
     }
 
-    private static func run(_ row: Row) -> RunRecord {
-        RunRecord(
+    private static func run(_ row: Row) -> RunMetadata {
+        RunMetadata(
             id: row["id"],
             startedAt: Instant(milliseconds: row["started_at"]),
             startedBy: row["started_by"],
@@ -229,7 +229,7 @@ extension SQLiteJournal {
     private static func require(_ run: String, _ db: Database, _ file: String) throws {
         let sql = "SELECT EXISTS (SELECT 1 FROM runs WHERE id = ?)"
         guard try Bool.fetchOne(db, sql: sql, arguments: [run]) == true else {
-            throw HistoryError.noSuchRun(file: file, run: run)
+            throw HistoryDatabaseError.noSuchRun(file: file, run: run)
         }
     }
 
@@ -246,7 +246,7 @@ extension SQLiteJournal {
         guard let seal = row["seal"] as Int64? else { return 0 }
         let sequence: Int64 = row["sequence"]
         guard seal == RowChecksum.of(sequence: sequence, at: row["at"], text: row["body"], after: previous) else {
-            throw HistoryError.checksumMismatch(file: file, run: run, sequence: sequence)
+            throw HistoryDatabaseError.checksumMismatch(file: file, run: run, sequence: sequence)
         }
         return seal
     }
@@ -265,7 +265,7 @@ extension SQLiteJournal {
         do {
             return try JSONDecoder().decode(Value.self, from: Data((row["body"] as String).utf8))
         } catch is DecodingError {
-            throw HistoryError.unreadable(file: file, run: run, sequence: row["sequence"])
+            throw HistoryDatabaseError.unreadable(file: file, run: run, sequence: row["sequence"])
         }
     }
 }

@@ -24,8 +24,8 @@ package final class SQLiteJournal: Sendable {
     var isReadOnly: Bool { reserve == nil }
 
     /// Opens the file for writing. Creates the file and its folder if they are missing.
-    package static func open(path: String) throws(HistoryError) -> SQLiteJournal {
-        try PrivateDatabaseFile.prepare(path)
+    package static func open(path: String) throws(HistoryDatabaseError) -> SQLiteJournal {
+        try OwnerOnlyDatabaseFile.prepare(path)
         let reserve = ReservedDiskSpace(for: path)
         return try mappingErrors(path) {
             do {
@@ -48,7 +48,7 @@ package final class SQLiteJournal: Sendable {
         // wave. Use the writing connection: a read-only one would prevent the final checkpoint of the write-ahead log
         // (WAL).
         let verdict = try pool.writeWithoutTransaction { try String.fetchOne($0, sql: "PRAGMA quick_check(1)") }
-        guard verdict == "ok" else { throw HistoryError.damaged(file: path) }
+        guard verdict == "ok" else { throw HistoryDatabaseError.damaged(file: path) }
         reserve.fill()
         return SQLiteJournal(file: path, database: pool, reserve: reserve)
     }
@@ -56,15 +56,15 @@ package final class SQLiteJournal: Sendable {
     /// Opens the file read-only. A missing file is an error.
     ///
     /// A file of an older release is copied into memory and migrated there.
-    package static func openForReading(path: String) throws(HistoryError) -> SQLiteJournal {
-        guard PrivateDatabaseFile.exists(path) else { throw .noRuns(file: path) }
+    package static func openForReading(path: String) throws(HistoryDatabaseError) -> SQLiteJournal {
+        guard OwnerOnlyDatabaseFile.exists(path) else { throw .noRuns(file: path) }
         return try mappingErrors(path) {
             let queue = try ReadOnlySQLite.open(path, configuration())
             let isReady = try queue.read { db in
                 try JournalSchema.check(db, file: path)
                 if try JournalSchema.migrator.hasCompletedMigrations(db) { return true }
                 // The file has no `runs` table if the process that created it crashed before creating the tables.
-                guard try db.tableExists("runs") else { throw HistoryError.noRuns(file: path) }
+                guard try db.tableExists("runs") else { throw HistoryDatabaseError.noRuns(file: path) }
                 return false
             }
             if isReady { return SQLiteJournal(file: path, database: queue) }
@@ -75,7 +75,7 @@ package final class SQLiteJournal: Sendable {
     }
 
     /// Closes the file. Recorded data is safe even if this is never called.
-    package func close() throws(HistoryError) {
+    package func close() throws(HistoryDatabaseError) {
         try Self.mappingErrors(file) { try database.close() }
     }
 
@@ -133,7 +133,7 @@ extension SQLiteJournal {
                 if let reserve, reserve.isSpent { reserve.fill() }
             }
         } catch let error as DatabaseError {
-            throw HistoryError(error, file: file)
+            throw HistoryDatabaseError(error, file: file)
         }
     }
 
@@ -153,17 +153,20 @@ extension SQLiteJournal {
         do {
             return try await database.read(body)
         } catch let error as DatabaseError {
-            throw HistoryError(error, file: file)
+            throw HistoryDatabaseError(error, file: file)
         }
     }
 
-    private static func mappingErrors<Value>(_ file: String, _ body: () throws -> Value) throws(HistoryError) -> Value {
+    private static func mappingErrors<Value>(
+        _ file: String,
+        _ body: () throws -> Value
+    ) throws(HistoryDatabaseError) -> Value {
         do {
             return try body()
-        } catch let error as HistoryError {
+        } catch let error as HistoryDatabaseError {
             throw error
         } catch let error as DatabaseError {
-            throw HistoryError(error, file: file)
+            throw HistoryDatabaseError(error, file: file)
         } catch {
             throw .cannotOpen(file: file, reason: "\(error)")
         }

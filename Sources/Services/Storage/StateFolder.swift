@@ -76,7 +76,7 @@ package enum StateFolder {
         )
         guard isMade, rename(next, path) == 0 else {
             unlink(next)
-            throw HistoryError.cannotOpen(file: path, reason: "it cannot be written")
+            throw HistoryDatabaseError.cannotOpen(file: path, reason: "it cannot be written")
         }
     }
 
@@ -139,7 +139,7 @@ package enum StateFolder {
             let record = try SQLiteJournal.openForReading(path: "\(folder)/\(journal)")
             defer { tryOrLog { try record.close() } }
             return try record.hasRuns
-        } catch HistoryError.noRuns {
+        } catch HistoryDatabaseError.noRuns {
             return false
         } catch {
             DebugLog.dropped(error)

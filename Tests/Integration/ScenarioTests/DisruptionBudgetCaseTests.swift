@@ -25,9 +25,11 @@ struct DisruptionBudgetCaseTests {
             situation = situation.with(pod, "status.conditions", [SpecBuilder.ready("False")])
             let cluster = try situation.cluster()
             let count = try #require(cluster.groups(ledBy: leaders))
-            #expect(count == ReplicaCount(desired: 2, healthy: pod == "llm-1-1" ? 0 : 1, nonTerminating: 2))
+            #expect(
+                count == DisruptionBudgetPodCounts(desired: 2, healthy: pod == "llm-1-1" ? 0 : 1, nonTerminating: 2)
+            )
             let worker = WorkloadID(kind: "StatefulSet", namespace: "ai", name: "llm-1")
-            #expect(LiveCluster(cluster).defaultBudgetReplicas(of: worker) == count)
+            #expect(WatchedClusterCache(cluster).defaultBudgetReplicas(of: worker) == count)
         }
         let restarting = try LeaderWorkerSetCases.both().without("llm-1").without("llm-1-1").cluster().groups(
             ledBy: leaders

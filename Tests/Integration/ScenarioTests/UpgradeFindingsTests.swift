@@ -182,7 +182,7 @@ extension UpgradeFindingsTests.UpgradeExample {
         var cluster = try situation.cluster()
         for (name, _) in nodes {
             cluster.upgradeCheckData.inspectedNodes.insert(name)
-            let words = ComponentArgument.parse(arguments["kubelet"] ?? [], of: "kubelet", on: name)
+            let words = KubernetesComponentSetting.parse(arguments["kubelet"] ?? [], of: "kubelet", on: name)
             cluster.upgradeCheckData.arguments += words.compactMap(\.trimmed)
         }
         return cluster

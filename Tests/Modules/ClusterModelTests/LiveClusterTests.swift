@@ -2,7 +2,7 @@ import ClusterModel
 import TestSupport
 import Testing
 
-/// Checks that an incrementally updated `LiveCluster` gives the same answers as a full snapshot.
+/// Checks that an incrementally updated `WatchedClusterCache` gives the same answers as a full snapshot.
 struct LiveClusterTests {
     private static let rules: [DisruptionBudget.Rule] = [.maxUnavailable(.count(1)), .minAvailable(.percent(50))]
 
@@ -58,7 +58,7 @@ struct LiveClusterTests {
         var random = SplitMix(seed: seed)
         var whole = Cluster(nodes: [])
         for _ in 0..<30 { whole.apply(Self.change(&random)) }
-        var live = LiveCluster(whole)
+        var live = WatchedClusterCache(whole)
         for _ in 0..<300 {
             let change = Self.change(&random)
             let before = whole
@@ -74,13 +74,13 @@ struct LiveClusterTests {
             node.heartbeat = Instant(milliseconds: heartbeat)
             return node
         }
-        var live = LiveCluster(Cluster(nodes: [node(heartbeat: 1)]))
+        var live = WatchedClusterCache(Cluster(nodes: [node(heartbeat: 1)]))
         let isChange = live.apply(.node(node(heartbeat: 2)))
         #expect(!isChange)
         #expect(live.node("n-1")?.heartbeat == Instant(milliseconds: 2))
     }
 
-    private func expectSame(_ live: LiveCluster, _ whole: Cluster) {
+    private func expectSame(_ live: WatchedClusterCache, _ whole: Cluster) {
         #expect(live.snapshot == whole)
         for name in (0..<4).map({ "n-\($0)" }) {
             #expect(live.node(name) == whole.node(name))

@@ -71,8 +71,8 @@ struct GateAndHookSettingsTests {
     }
 
     @Test func `a missing value becomes empty, and an unclosed placeholder stays`() throws {
-        let template = HookTemplate.text("{{event}} {{node}}.")
+        let template = HookPayloadTemplate.text("{{event}} {{node}}.")
         #expect(template.filled(with: ["event": "halted"]) == .text("halted ."))
-        #expect(HookTemplate.text("{{event").filled(with: ["event": "halted"]) == .text("{{event"))
+        #expect(HookPayloadTemplate.text("{{event").filled(with: ["event": "halted"]) == .text("{{event"))
     }
 }

@@ -37,13 +37,13 @@ import Testing
     }
 
     @Test func `an input cannot replace what Evenkeel sets`() {
-        let environment = PlaybookEnvironment(node: "w1", role: .worker, targetVersion: "v1.36.2", runID: "r7")
+        let environment = ScriptEnvironmentVariables(node: "w1", role: .worker, targetVersion: "v1.36.2", runID: "r7")
         #expect(
             environment.variables(inputs: ["NODE": "x", "DIR": "/srv"]) == [
                 "NODE": "w1", "ROLE": "worker", "FROM_VERSION": "", "TARGET_VERSION": "v1.36.2", "RUN_ID": "r7",
                 "UPGRADE_STEP": "", "DIR": "/srv",
             ]
         )
-        #expect(Set(PlaybookEnvironment.names) == Set(environment.variables().keys))
+        #expect(Set(ScriptEnvironmentVariables.names) == Set(environment.variables().keys))
     }
 }

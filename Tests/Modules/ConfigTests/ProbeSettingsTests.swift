@@ -14,8 +14,8 @@ import Testing
             """
         ).probes
         let url = "https://shop.internal/healthz"
-        let page = ProbeSettings.Target.http(url: url, statuses: 200...200, body: "ok")
-        let query = ProbeSettings.Target.prometheus(query: "up", server: "http://p:9090", atLeast: 0.5)
+        let page = ProbeSettings.ProbeMethod.http(url: url, statuses: 200...200, body: "ok")
+        let query = ProbeSettings.ProbeMethod.prometheus(query: "up", server: "http://p:9090", atLeast: 0.5)
         let expected: [ProbeSettings] = [
             .init(workload: "shop/web", name: url, target: page, interval: .milliseconds(500), timeout: .seconds(1)),
             .init(workload: "shop/web", name: "port", target: .tcp(host: "10.0.0.7", port: 443), via: "bastion-1"),

@@ -35,7 +35,7 @@ extension Playbook {
         #expect(playbook.name == name && !playbook.description.isEmpty)
         #expect(PlaybookNodeRole.allCases.allSatisfy { !playbook.steps(for: $0).isEmpty })
         let machine = try ShellSandbox()
-        let known = Set(PlaybookEnvironment.names + playbook.inputs.map(\.name))
+        let known = Set(ScriptEnvironmentVariables.names + playbook.inputs.map(\.name))
         for script in Set(playbook.scripts) {
             for shell in ShellSandbox.shells {
                 #expect(try machine.run(shell + ["-n"], input: script).code == 0, "\(script)")
@@ -134,7 +134,7 @@ extension Playbook {
     func `every key of a playbook is documented`(section: PlaybookYAMLSection) throws {
         let reference = try Project.text(of: "docs/playbook-reference.md")
         for key in section.keys { #expect(reference.contains("| `\(key)` |"), "\(section): \(key)") }
-        for name in PlaybookEnvironment.names { #expect(reference.contains("| `\(name)` |")) }
+        for name in ScriptEnvironmentVariables.names { #expect(reference.contains("| `\(name)` |")) }
     }
 
     @Test func `the example in the guide is a playbook`() throws {

@@ -77,7 +77,7 @@ final class ECSRunHarness: Sendable {
                 request: PlanRequest(purpose: .replace(node: node, with: nil), awaitsUncordon: true),
                 createdAt: Self.start
             ).plan()
-            let record = try RunRecord(
+            let record = try RunMetadata(
                 drainOf: node,
                 plan,
                 cluster: "shop",
@@ -121,10 +121,10 @@ final class ECSRunHarness: Sendable {
             let target = NodeSSHTarget(node: name, ssh: NodeSSHAddress(host: name, port: 22, user: "root"))
             return (
                 name,
-                NodePlaybookTask(target: target, steps: [PlaybookStep(name: "service", run: "true")], variables: [:])
+                NodePlaybookSteps(target: target, steps: [PlaybookStep(name: "service", run: "true")], variables: [:])
             )
         }
-        let run = RunRecord(id: "run-1", startedAt: Self.start, startedBy: "kim@desk", cluster: "shop", plan: "")
+        let run = RunMetadata(id: "run-1", startedAt: Self.start, startedBy: "kim@desk", cluster: "shop", plan: "")
         return RunExecutor(
             RunSetup(
                 run: run,
@@ -183,15 +183,15 @@ extension ECSRunHarness: NodeShell {
 }
 
 private final class InMemoryRunJournal: RunJournal {
-    private let record = Mutex<(runs: [RunRecord], events: [RecordedEvent])>(([], []))
+    private let record = Mutex<(runs: [RunMetadata], events: [RecordedEvent])>(([], []))
 
-    func begin(_ run: RunRecord) async throws { record.withLock { $0.runs.insert(run, at: 0) } }
+    func begin(_ run: RunMetadata) async throws { record.withLock { $0.runs.insert(run, at: 0) } }
     func recordIntent(_ effect: RunEffect, run: String, at instant: Instant) async throws {}
     func record(_ event: RunEvent, run: String, at instant: Instant) async throws {
         record.withLock { $0.events.append(RecordedEvent(at: instant, event: event)) }
     }
     func recordSamples(_ samples: [RunHealthSample], run: String) async throws {}
-    func runs() async throws -> [RunRecord] { record.withLock(\.runs) }
+    func runs() async throws -> [RunMetadata] { record.withLock(\.runs) }
     func events(of run: String) async throws -> [RecordedEvent] { record.withLock(\.events) }
     func samples(of run: String) async throws -> [RunHealthSample] { [] }
 }

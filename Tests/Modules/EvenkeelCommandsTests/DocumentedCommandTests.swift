@@ -41,7 +41,7 @@ struct DocumentedCommandTests {
             // Also search the help of subcommands, for lines such as `evenkeel plan … --max-out 3`.
             let texts = helps.filter { $0.key == own + ".txt" || $0.key.hasPrefix(own + "-") }.values
             // Every command accepts the log options, and only the root lists them.
-            for option in line.options where LogOptions.split([option]).log.isEmpty {
+            for option in line.options where DebugLogOptions.split([option]).log.isEmpty {
                 let isKnown = texts.contains { text in
                     [" ", "\n", "/", ",", "."].contains { text.contains(option + $0) }
                 }

@@ -26,7 +26,7 @@ struct ErrorBudgetGateTests {
             try await journal.record(.resumed, run: "r-1", at: begun)
             let objective = SLOSettings(workload: GlobPattern(workload), availability: 0.9995)
             let budgets = ErrorBudgetChecker(objectives: [objective], file: journal.file, time: ManualClock(at: now))
-            let gates = LiveHealthGateChecker(budgets: budgets)
+            let gates = DefaultHealthGateChecker(budgets: budgets)
             let kind = HealthGateSettings.Kind.objective(name: workload, below: limit, over: .seconds(3600))
             return try await gates.obstacle(
                 at: HealthGateSettings(name: "promise", kind: kind),

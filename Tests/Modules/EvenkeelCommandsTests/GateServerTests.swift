@@ -21,7 +21,7 @@ extension EndToEndTests {
         }
 
         private static func obstacle(_ kind: HealthGateSettings.Kind) async throws -> String? {
-            try await LiveHealthGateChecker().obstacle(
+            try await DefaultHealthGateChecker().obstacle(
                 at: HealthGateSettings(name: "gate", kind: kind),
                 variables: [:],
                 in: nil
@@ -98,7 +98,7 @@ extension EndToEndTests {
             time: AutoAdvancingClock = AutoAdvancingClock(longest: .seconds(15))
         ) async throws -> [String] {
             let now = Instant(milliseconds: 1_795_413_600_000)
-            let run = RunRecord(id: "run-1", startedAt: now, startedBy: "a", cluster: "shop", plan: "")
+            let run = RunMetadata(id: "run-1", startedAt: now, startedBy: "a", cluster: "shop", plan: "")
             let notes = Mutex<[String]>([])
             let hooks = HookRunner([hook], run: run, time: time) { note in notes.withLock { $0.append(note) } }
             let value = try await hooks.during {

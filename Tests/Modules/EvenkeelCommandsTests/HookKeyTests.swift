@@ -12,7 +12,7 @@ struct HookKeyTests {
               - {on: [halted], command: echo "it's done"}
             """
         let settings = try Settings.load(file: "evenkeel.yaml", text: text)
-        let hooks = MaintenanceHooks(settings, cluster: "shop", time: MonotonicWallClock()) { _ in }
+        let hooks = UnattendedMaintenanceNotifier(settings, cluster: "shop", time: MonotonicWallClock()) { _ in }
         #expect(hooks.keys(for: "halted") == ["42349e1bad6b-0", "3861449fab71-0"])
     }
 }

@@ -40,7 +40,7 @@ struct LogLineTests {
     }
 
     @Test func `log options after two dashes belong to the other program`() {
-        let (log, others) = LogOptions.split("--log-file x exec --debug --all -- ls --debug".unwrapped)
+        let (log, others) = DebugLogOptions.split("--log-file x exec --debug --all -- ls --debug".unwrapped)
         #expect(log == ["--log-file", "x", "--debug"])
         #expect(others == ["exec", "--all", "--", "ls", "--debug"])
     }

@@ -34,8 +34,8 @@ struct PlaybookInputSourceTests {
         return plan
     }
 
-    private func options(_ arguments: String...) throws -> PlaybookInputOptions {
-        try RunInputOptions.parse(arguments).providedInputs(settings: .default)
+    private func options(_ arguments: String...) throws -> UserProvidedPlaybookInputs {
+        try PlaybookInputCLIOptions.parse(arguments).providedInputs(settings: .default)
     }
 
     /// Returns the playbook with its inputs, given an input file with this text.
@@ -44,7 +44,7 @@ struct PlaybookInputSourceTests {
             let words = "--input-file \(try scratch.write(text, to: "secrets", mode: mode)) \(more)".unwrapped
             return try PlaybookWithInputs(
                 plan(),
-                RunInputOptions.parse(words).providedInputs(settings: .default),
+                PlaybookInputCLIOptions.parse(words).providedInputs(settings: .default),
                 ask: nil
             )
         }
@@ -68,12 +68,12 @@ struct PlaybookInputSourceTests {
             let site = Settings(secrets: try scratch.write(text, to: "secrets", mode: 0o600))
             let work = try PlaybookWithInputs(
                 plan(),
-                RunInputOptions.parse([]).providedInputs(settings: site),
+                PlaybookInputCLIOptions.parse([]).providedInputs(settings: site),
                 ask: nil
             )
             #expect(work.inputs == ["TOKEN": "kept", "MIRROR": "http://own"])
             let own = try scratch.write("TOKEN=given\n", to: "given", mode: 0o600)
-            let given = try RunInputOptions.parse(["--input-file", own]).providedInputs(settings: site)
+            let given = try PlaybookInputCLIOptions.parse(["--input-file", own]).providedInputs(settings: site)
             #expect(try PlaybookWithInputs(plan(), given, ask: nil).inputs["TOKEN"] == "given")
         }
     }

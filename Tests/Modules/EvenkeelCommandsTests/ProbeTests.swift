@@ -16,7 +16,7 @@ import Testing
 extension EndToEndTests {
     /// Tests probes and gates against real servers, both directly and through a real sshd.
     struct ProbeTests {
-        private typealias Target = ProbeSettings.Target
+        private typealias Target = ProbeSettings.ProbeMethod
 
         private static func page(_ web: TestWebServer, body: String? = nil) -> Target {
             .http(url: "\(web.url)/healthz", statuses: 200...399, body: body)
@@ -28,7 +28,7 @@ extension EndToEndTests {
         private struct SingleProbeCheck {
             enum ProbeVerdict { case good, failed, missed }
 
-            var prober = LiveWorkloadProber()
+            var prober = DefaultWorkloadProber()
 
             func callAsFunction(
                 _ target: Target,
@@ -103,7 +103,7 @@ extension EndToEndTests {
             async throws
         {
             try await withNodes { shell, nodes, _ in
-                let check = SingleProbeCheck(prober: LiveWorkloadProber(tunnels: ProbeTunnels(shell, nodes: nodes)))
+                let check = SingleProbeCheck(prober: DefaultWorkloadProber(tunnels: ProbeTunnels(shell, nodes: nodes)))
                 try await TestWebServer.serve { web async throws in
                     for target in [Self.page(web, body: "well"), Self.port(web.port), .command("exit 0")] {
                         #expect(try await check(target, via: "n-1") == .good, "\(target)")
@@ -122,7 +122,7 @@ extension EndToEndTests {
 
         @Test func `a gate can be checked from a node, and its command gets the node's name`() async throws {
             try await withNodes { shell, nodes, port in
-                let gates = LiveHealthGateChecker(nodes: SSHHealthGateChecker(shell, nodes: nodes))
+                let gates = DefaultHealthGateChecker(nodes: SSHHealthGateChecker(shell, nodes: nodes))
                 let (host, own) = ("127.0.78.1", HealthGateSettings.currentNodePlaceholder)
                 let cases: [(kind: HealthGateSettings.Kind, via: String, obstacle: String?)] = [
                     (.command(#"test -n "$SSH_CONNECTION" && test "$NODE" = n-1"#), own, nil),

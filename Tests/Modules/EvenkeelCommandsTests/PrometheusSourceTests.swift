@@ -18,7 +18,7 @@ extension EndToEndTests {
         )
 
         private static func probe(_ server: String) -> ProbeSettings {
-            let target = ProbeSettings.Target.prometheus(query: "up + 0", server: server, atLeast: 1)
+            let target = ProbeSettings.ProbeMethod.prometheus(query: "up + 0", server: server, atLeast: 1)
             return ProbeSettings(workload: "shop/web", name: "up", target: target, interval: .seconds(15))
         }
 

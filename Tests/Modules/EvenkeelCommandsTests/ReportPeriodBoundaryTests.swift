@@ -41,7 +41,9 @@ struct ReportPeriodBoundaryTests {
             try await journal.record(.finished, run: id, at: at(end))
         }
         let seen = healthy.map { HealthObservation(at: at($0.0), subject: .workload(web), healthy: $0.1, wanted: 3) }
-        let file = try HealthDatabase.open(path: HealthDatabase.path(beside: scratch.path("journal.sqlite")))
+        let file = try HealthObservationDatabase.open(
+            path: HealthObservationDatabase.path(beside: scratch.path("journal.sqlite"))
+        )
         let span = try await file.beginSpan(Array(seen.prefix(1)), at: at(0))
         try await file.extendSpan(span, with: Array(seen.dropFirst()), until: at(length))
     }
@@ -148,8 +150,8 @@ struct ReportPeriodBoundaryTests {
     @Test func `an outage that a run saw begin is over if a later watch saw the workload up`() async throws {
         try await ScratchFolder.with { scratch in
             try await Self.write(lookingRuns: [([(100, 3), (400, 0)], 1000)], to: scratch)
-            let file = try HealthDatabase.open(
-                path: HealthDatabase.path(beside: scratch.path("journal.sqlite"))
+            let file = try HealthObservationDatabase.open(
+                path: HealthObservationDatabase.path(beside: scratch.path("journal.sqlite"))
             )
             let up = HealthObservation(at: Self.at(7000), subject: .workload(Self.web), healthy: 3, wanted: 3)
             let span = try await file.beginSpan([up], at: Self.at(7000))

@@ -59,7 +59,7 @@ extension EndToEndTests {
             try await ScratchFolder.with { scratch in
                 for name in ["customer-a", "customer-b"] {
                     let journal = try SQLiteJournal.open(path: scratch.path("state/evenkeel/\(name)/journal.sqlite"))
-                    let run = RunRecord(
+                    let run = RunMetadata(
                         id: "run-1",
                         startedAt: SSHClusterFixture.now,
                         startedBy: "ops@a",

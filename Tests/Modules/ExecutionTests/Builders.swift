@@ -15,11 +15,11 @@ extension RunSpec {
 
     /// Returns the same job for every node. The job has a `needed` script only if there are both preparations and
     /// steps.
-    func nodeJobs(_ steps: [PlaybookStep], after preparations: [PlaybookStep]) -> [String: NodePlaybookTask] {
+    func nodeJobs(_ steps: [PlaybookStep], after preparations: [PlaybookStep]) -> [String: NodePlaybookSteps] {
         let needed = preparations.isEmpty || steps.isEmpty ? nil : "ask"
         return self.steps.keys.reduce(into: [:]) { jobs, name in
             let node = NodeSSHTarget(node: name, ssh: NodeSSHAddress(host: name, port: 22, user: "root"))
-            jobs[name] = NodePlaybookTask(
+            jobs[name] = NodePlaybookSteps(
                 target: node,
                 needed: needed,
                 preparations: preparations,
@@ -37,8 +37,8 @@ extension RunStateMachine {
     }
 }
 
-extension RunRecord {
-    static let first = RunRecord(
+extension RunMetadata {
+    static let first = RunMetadata(
         id: "run-1",
         startedAt: RunSimulation.start,
         startedBy: "ops@a",

@@ -219,14 +219,14 @@ actor FakeJournal: RunJournal {
         recorded = past.map { RecordedEvent(at: RunSimulation.start, event: $0) }
     }
 
-    func begin(_ run: RunRecord) {}
+    func begin(_ run: RunMetadata) {}
     func recordIntent(_ effect: RunEffect, run: String, at instant: Instant) { lines.append("intent \(effect)") }
     func record(_ event: RunEvent, run: String, at instant: Instant) {
         recorded.append(RecordedEvent(at: instant, event: event))
         lines.append("event \(event)")
     }
     func recordSamples(_ samples: [RunHealthSample], run: String) {}
-    func runs() -> [RunRecord] { [] }
+    func runs() -> [RunMetadata] { [] }
     func events(of run: String) -> [RecordedEvent] { recorded }
     func samples(of run: String) -> [RunHealthSample] { [] }
     var events: [RunEvent] { recorded.map(\.event) }

@@ -80,11 +80,11 @@ struct MaintenanceWindowTests {
         let schedule = MaintenanceWindowSchedule([MaintenanceWindow(days: [6], start: 60, end: 300, zone: .utc)])
         let (hour, now) = (Duration.seconds(3600), try instant("2026-12-17T08:00"))
         let waves = (1...5).map { (number: $0, time: hour, soak: $0 == 1 ? hour : Duration.zero) }
-        let openings = MaintenanceWindowCalendar(schedule, waves: waves, from: now).openings
+        let openings = WaveToWindowAssignment(schedule, waves: waves, from: now).openings
         #expect(openings.map(\.waves) == [[1, 2, 3], [4, 5]])
         #expect(openings.map { schedule.text($0.start) } == ["Sat 2026-12-19 01:00 UTC", "Sat 2026-12-26 01:00 UTC"])
         let long = waves + [(number: 6, time: hour * 5, soak: .zero)]
-        #expect(MaintenanceWindowCalendar(schedule, waves: long, from: now).firstOversizedWave == 6)
+        #expect(WaveToWindowAssignment(schedule, waves: long, from: now).firstOversizedWave == 6)
     }
 
     // MARK: Runs, which begin on Friday 2027-01-15 at 08:00 UTC

@@ -22,8 +22,8 @@ struct ManualDrainTests {
         return Planner(cluster: cluster(), policy: policy, request: campaign, createdAt: start).plan()
     }
 
-    private func record(_ plan: Plan) throws -> RunRecord {
-        try RunRecord(drainOf: "a", plan, cluster: "lab", by: "kim@desk", process: 1, at: start)
+    private func record(_ plan: Plan) throws -> RunMetadata {
+        try RunMetadata(drainOf: "a", plan, cluster: "lab", by: "kim@desk", process: 1, at: start)
     }
 
     private func drain(_ control: FakeControl, wasCordoned: Bool) async throws -> RunConclusion {

@@ -153,7 +153,9 @@ struct RunTakeoverTests {
 
     @Test func `a machine that lost its run knows the new holder`() throws {
         func successor(lockedBy user: String?, keptBy keeper: String?) throws -> String? {
-            let lock = user.map { ClusterLock(holder: $0, acquired: nil, renewed: nil, expires: nil, isExpired: false) }
+            let lock = user.map {
+                ClusterRunLock(holder: $0, acquired: nil, renewed: nil, expires: nil, isExpired: false)
+            }
             let copy = keeper.map {
                 SharedRunState(run: .first, holder: $0, user: "kim@b", savedAt: RunSimulation.start)
             }

@@ -4,10 +4,10 @@ import Testing
 @testable import KubernetesReleases
 
 struct AddOnTests {
-    private func check(_ images: String..., on kubelet: String = "1.34.3") -> AddOnCheck {
+    private func check(_ images: String..., on kubelet: String = "1.34.3") -> AddOnCompatibilityCheck {
         var cluster = Cluster(nodes: [Node(name: "n1", allocatable: .zero, kubeletVersion: Version(kubelet))])
         cluster.upgradeCheckData.addOns = images.compactMap { AddOnTable.standard.addOn(ofImage: $0) }
-        return AddOnCheck(cluster, isManaged: false)
+        return AddOnCompatibilityCheck(cluster, isManaged: false)
     }
 
     @Test(arguments: [

@@ -10,8 +10,8 @@ struct ReleaseTableTests {
 
     @Test func `announced removals are known, but do not count as known releases`() {
         let table = ReleaseChangeTable.kubernetes
-        #expect(table.removal(of: APIVersion("resource.k8s.io/v1beta2", "ResourceClaim"))?.minor == 39)
-        let policy = APIVersion("admissionregistration.k8s.io/v1beta1", "MutatingAdmissionPolicy")
+        #expect(table.removal(of: GroupVersionKind("resource.k8s.io/v1beta2", "ResourceClaim"))?.minor == 39)
+        let policy = GroupVersionKind("admissionregistration.k8s.io/v1beta1", "MutatingAdmissionPolicy")
         #expect(table.removal(of: policy)?.minor == 40)
         #expect(table.lastKnownMinor == 38)
     }

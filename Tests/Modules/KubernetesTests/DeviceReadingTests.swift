@@ -16,7 +16,7 @@ struct DeviceReadingTests {
         {"metadata":{"name":"s"},"spec":{"driver":"d","nodeName":"n1","pool":{"name":"n1"},"devices":[\
         {"name":"a","basic":{}},{"name":"b","basic":{}}]}}
         """
-    private var all: DeviceInventory { DeviceInventory(capacity: ["n1": ["gpu": 2]], claims: [id: ["gpu": 1]]) }
+    private var all: DRADeviceInventory { DRADeviceInventory(capacity: ["n1": ["gpu": 2]], claims: [id: ["gpu": 1]]) }
 
     @Test func `devices are read in the newest version that the server has`() async throws {
         let path = "GET /apis/resource.k8s.io/v1beta1"
@@ -69,12 +69,12 @@ struct DeviceReadingTests {
 
     @Test func `a pod's devices are reported once its claim is known`() throws {
         let tracer = WatchEventMapper(KubernetesObjectCollector())
-        let unknown = DeviceInventory(uncounted: [id: "its ResourceClaim a/one is not known"], areKnown: false)
+        let unknown = DRADeviceInventory(uncounted: [id: "its ResourceClaim a/one is not known"], areKnown: false)
         #expect(try tracer.receive("Pod", pod).last == .devices(unknown))
         try tracer.receive("DeviceClass", gpu)
-        let claimed = DeviceInventory(claims: [id: ["gpu": 1]], areKnown: false)
+        let claimed = DRADeviceInventory(claims: [id: ["gpu": 1]], areKnown: false)
         #expect(try tracer.receive("ResourceClaim", claim) == [.devices(claimed)])
         #expect(try tracer.receive("ResourceSlice", slice) == [.devices(all)])
-        #expect(try tracer.receive("Pod", pod, gone: true).last == .devices(DeviceInventory()))
+        #expect(try tracer.receive("Pod", pod, gone: true).last == .devices(DRADeviceInventory()))
     }
 }

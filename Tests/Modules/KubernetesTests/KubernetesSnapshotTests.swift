@@ -44,7 +44,7 @@ struct KubernetesSnapshotTests {
         var original = IdentifyingWordCollector()
         original.read(try JSONSerialization.jsonObject(with: Data(contentsOf: URL(fileURLWithPath: file))))
         #expect(original.words.count > 50)
-        let left = original.words.intersection(written.words).subtracting(WellKnownNames.words)
+        let left = original.words.intersection(written.words).subtracting(NamesExemptFromAnonymization.words)
             .subtracting(["linux", "amd64", "arm64"])
             // This word is a part of `kube-controller-manager`.
             .subtracting(["manager"])
@@ -107,7 +107,7 @@ struct KubernetesSnapshotTests {
         // The snapshot must still show that an unknown field and an old API version are in use.
         let again = try folder.snapshot(written)
         #expect(again.pods.first?.evictionRisks == [.unknownField("novel")])
-        #expect(again.upgradeCheckData.writtenAPIs[APIVersion("policy/v1beta1", "PodDisruptionBudget")] != nil)
+        #expect(again.upgradeCheckData.writtenAPIs[GroupVersionKind("policy/v1beta1", "PodDisruptionBudget")] != nil)
     }
 
     @Test(arguments: [
@@ -166,7 +166,7 @@ private struct IdentifyingWordCollector {
     }
 
     private mutating func add(_ text: String) {
-        if WellKnownNames.contains(text) { return }
+        if NamesExemptFromAnonymization.contains(text) { return }
         words.formUnion(text.split { !$0.isLetter && !$0.isNumber }.map(String.init))
     }
 }

@@ -69,7 +69,7 @@ struct ProbePodTests {
     ])
     func `the probe pod's status shows whether the node can start pods`(status: String, expected: ProbePodStatus) throws
     {
-        #expect(try scan(#"{"status":{\#(status)}}"#) { try ProbePodState(json: &$0) }.status == expected)
+        #expect(try scan(#"{"status":{\#(status)}}"#) { try ParsedProbePod(json: &$0) }.status == expected)
     }
 
     @Test func `the kubelet's event explains a pod without network`() async throws {

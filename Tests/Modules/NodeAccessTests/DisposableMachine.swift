@@ -14,7 +14,7 @@ struct DisposableMachine: Sendable {
     let node: SSHTestNode
     let shell: SSHNodeShell
     var playbook: Playbook
-    var environment: PlaybookEnvironment
+    var environment: ScriptEnvironmentVariables
     var inputs: [String: String]
 
     /// True if the test process is root and overlayfs is available.
@@ -33,7 +33,7 @@ struct DisposableMachine: Sendable {
     ) async throws {
         let path = Project.file("playbooks/\(name).yaml").path
         let playbook = try PlaybookFile(path).playbook
-        let environment = PlaybookEnvironment(node: "node-1", role: role, targetVersion: version, runID: "run")
+        let environment = ScriptEnvironmentVariables(node: "node-1", role: role, targetVersion: version, runID: "run")
         try await SSHTestNode.run(isOverlaid: true) { node in
             node.options.rebootCommand = "echo reboot >>/var/log/calls; echo new >~/boot"
             var machine = Self(
@@ -158,7 +158,7 @@ struct DisposableMachine: Sendable {
 
     /// Checks the machine as `plan --ssh` does.
     func preflight(_ more: [String: String] = [:]) async throws -> PlaybookPreflightResult {
-        let job = NodePreflightTask(
+        let job = NodePreflightChecks(
             target: node.target,
             requires: playbook.requires,
             needed: playbook.needed,

@@ -14,7 +14,7 @@ struct EtcdGatewayTests {
 
     private func ask(_ machine: DisposableMachine, after script: String) async throws -> EtcdQueryResult {
         try await machine.withEtcd(script)
-        return try await EtcdGateway.query(machine.node.target, over: machine.shell, timeout: .seconds(30))
+        return try await EtcdGatewayClient.query(machine.node.target, over: machine.shell, timeout: .seconds(30))
     }
 
     @Test(arguments: TestThoroughness.cases(3, among: IsolatedEtcdMachine.installations.keys.sorted()))

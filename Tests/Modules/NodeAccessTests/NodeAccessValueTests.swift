@@ -89,7 +89,7 @@ import Testing
     }
 
     @Test func `concurrent logins never exceed the limit, and all of them run`() async throws {
-        let gate = LoginSemaphore(slots: 3)
+        let gate = SSHLoginSemaphore(slots: 3)
         let counter = ConcurrencyCounter()
         try await withThrowingDiscardingTaskGroup { group in
             for _ in 0..<60 {
@@ -107,7 +107,7 @@ import Testing
     }
 
     @Test func `a cancelled waiter takes no slot, and an error releases its slot`() async throws {
-        let gate = LoginSemaphore(slots: 1)
+        let gate = SSHLoginSemaphore(slots: 1)
         try await gate.withSlot {
             let tasks = (0..<5).map { _ in Task { try await gate.withSlot { _ = Issue.record("was let in") } } }
             await Task.yield()

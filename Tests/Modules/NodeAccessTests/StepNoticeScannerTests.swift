@@ -5,7 +5,7 @@ import Testing
 @testable import NodeAccess
 
 struct StepNoticeScannerTests {
-    private func notices(_ pieces: [SSHOutput], secrets: [String] = []) -> [String] {
+    private func notices(_ pieces: [SSHOutputChunk], secrets: [String] = []) -> [String] {
         let found = Mutex<[String]>([])
         let scanner = ScriptNoticeScanner(secrets: secrets) { notice in found.withLock { $0.append(notice) } }
         for piece in pieces { scanner.append(piece) }
@@ -23,7 +23,7 @@ struct StepNoticeScannerTests {
     }
 
     @Test func `output on standard error does not split a line of standard output`() {
-        let pieces: [SSHOutput] = [
+        let pieces: [SSHOutputChunk] = [
             .standardOutput(Array("evenkeel-no".utf8)), .standardError(Array("evenkeel-notice: b\n50 %".utf8)),
             .standardOutput(Array("tice: a\n".utf8)),
         ]

@@ -143,7 +143,7 @@ import Testing
             let shell = node.shell()
             let script = #"printf '<%s>' "$NODE" "$FROM_VERSION" "$TARGET_VERSION" "$RUN_ID" "$INPUT" >~/seen; cat"#
             for text in Self.hostile {
-                let names = PlaybookEnvironment(
+                let names = ScriptEnvironmentVariables(
                     node: text,
                     role: .worker,
                     fromVersion: text,

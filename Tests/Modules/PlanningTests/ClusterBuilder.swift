@@ -9,7 +9,7 @@ struct ClusterBuilder {
     var budgets: [DisruptionBudget] = []
     var volumes: [Volume] = []
     var volumeLimits: [String: [String: Int]] = [:]
-    var devices = DeviceInventory()
+    var devices = DRADeviceInventory()
     var namespaces: [String: Labels] = [:]
     var leaders: Set<String> = []
     var missingKinds: Set<Cluster.ObjectKind> = []

@@ -79,7 +79,7 @@ import Testing
         ],
         findings: [],
         bounds: MinimumPlanCost(waves: 1, rounds: 1, evictions: 0),
-        estimate: TimeEstimate(low: 90.5, high: 900)
+        estimate: EstimatedDurationRange(low: 90.5, high: 900)
     )
 
     private static func text(_ plan: Plan) throws -> String {

@@ -65,7 +65,7 @@ import Testing
             budgets: budgets,
             volumes: volumes,
             volumeLimits: rules.contains(.noCapacity) ? [:] : cluster.volumeLimits,
-            devices: rules.contains(.noCapacity) ? DeviceInventory() : cluster.devices
+            devices: rules.contains(.noCapacity) ? DRADeviceInventory() : cluster.devices
         )
     }
 

@@ -94,7 +94,7 @@ struct PolicyPropertyTests {
             }
             text = (["policy:"] + lines).joined(separator: "\n")
             let settings = try Settings.load(file: "evenkeel.yaml", text: text).policy
-            var estimates = DurationEstimates()
+            var estimates = WaveDurationEstimates()
             estimates.overlapsWaves = settings.pace == .eager
             var planner = Planner(
                 cluster: cluster,

@@ -8,7 +8,10 @@ import Testing
 
 /// Tests the Git transport with an untrusted repository, and after Git was killed.
 struct GitOrderTransportTests {
-    private static func with(_ script: String, _ body: (String, GitOrderTransport) async throws -> Void) async throws {
+    private static func with(
+        _ script: String,
+        _ body: (String, GitWorkOrderTransport) async throws -> Void
+    ) async throws {
         let begin =
             "git init --quiet -b orders box && cd box && git config user.name kim && git config user.email kim@x\n"
         try await inFolder { folder in
@@ -22,7 +25,7 @@ struct GitOrderTransportTests {
             try #require(made.terminationStatus.isSuccess, "\(made.standardError)")
             try await body(
                 folder,
-                GitOrderTransport(url: "\(folder)/box", branch: "orders", reports: nil, folder: "\(folder)/own")
+                GitWorkOrderTransport(url: "\(folder)/box", branch: "orders", reports: nil, folder: "\(folder)/own")
             )
         }
     }
@@ -82,7 +85,7 @@ struct GitOrderTransportTests {
             ) { socat in
                 for try await line in socat.standardError.strings() where line.contains("listening on") { break }
                 let url = "http://\(written)@127.0.0.1:\(port)/box.git"
-                let transport = GitOrderTransport(url: url, branch: "orders", reports: nil, folder: "\(folder)/own")
+                let transport = GitWorkOrderTransport(url: url, branch: "orders", reports: nil, folder: "\(folder)/own")
                 #expect(try await transport.orders().isEmpty)
                 try socat.send(signal: .terminate)
             }

@@ -6,12 +6,12 @@ import Testing
 /// Tests order bundles. A bundle comes on removable media, so its content is not trusted.
 struct OrderBundleTests {
     /// A bundle with two files, one of which is empty.
-    private static func bundle(in folder: String) throws -> (AgentOrderBundle, [AgentOrderAttachment]) {
+    private static func bundle(in folder: String) throws -> (WorkOrderBundle, [WorkOrderAttachment]) {
         let files = try [("a", "packages"), ("b", "")].map { name, text in
             try Data(text.utf8).write(to: URL(fileURLWithPath: "\(folder)/\(name)"))
-            return try AgentOrderAttachment(path: name, at: "\(folder)/\(name)")
+            return try WorkOrderAttachment(path: name, at: "\(folder)/\(name)")
         }
-        let bundle = AgentOrderBundle(path: "\(folder)/1.bundle")
+        let bundle = WorkOrderBundle(path: "\(folder)/1.bundle")
         try bundle.write(Data("order".utf8), files.map { ($0, "\(folder)/\($0.path)") })
         return (bundle, files)
     }
@@ -46,13 +46,13 @@ struct OrderBundleTests {
 
     @Test func `an order names no file outside of its folder`() throws {
         let digest = String(repeating: "a", count: 64)
-        let good = ["/srv/packages.tar", "tools/a..b"].map { AgentOrderAttachment(path: $0, sha256: digest, bytes: 1) }
+        let good = ["/srv/packages.tar", "tools/a..b"].map { WorkOrderAttachment(path: $0, sha256: digest, bytes: 1) }
         #expect(good.allSatisfy { $0.isValid })
         let odd = [
-            AgentOrderAttachment(path: "../../etc/passwd", sha256: digest, bytes: 1),
-            AgentOrderAttachment(path: "", sha256: digest, bytes: 1),
-            AgentOrderAttachment(path: "a", sha256: "../a", bytes: 1),
-            AgentOrderAttachment(path: "a", sha256: digest, bytes: -1),
+            WorkOrderAttachment(path: "../../etc/passwd", sha256: digest, bytes: 1),
+            WorkOrderAttachment(path: "", sha256: digest, bytes: 1),
+            WorkOrderAttachment(path: "a", sha256: "../a", bytes: 1),
+            WorkOrderAttachment(path: "a", sha256: digest, bytes: -1),
         ]
         #expect(!odd.contains { $0.isValid })
     }

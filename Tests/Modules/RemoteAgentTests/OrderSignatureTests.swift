@@ -33,11 +33,11 @@ struct OrderSignatureTests {
 
     @Test func `a hint explains that signers who match one pattern count as one person`() {
         #expect(
-            AgentOrderSignatures.patternSignerHint(about: ["*@vendor.example"]).contains(
+            WorkOrderSignatures.patternSignerHint(about: ["*@vendor.example"]).contains(
                 "*@vendor.example counts as one person"
             )
         )
-        #expect(AgentOrderSignatures.patternSignerHint(about: ["kim@vendor.example"]).isEmpty)
+        #expect(WorkOrderSignatures.patternSignerHint(about: ["kim@vendor.example"]).isEmpty)
     }
 
     @Test func `the built-in check accepts the same signatures as ssh-keygen`() async throws {
@@ -48,10 +48,10 @@ struct OrderSignatureTests {
                 _ = try await Self.keygen("-q", "-t", "ed25519", "-N", "", "-C", name, "-f", "\(folder)/\(name)")
                 let key = try String(contentsOfFile: "\(folder)/\(name).pub", encoding: .utf8)
                 keys[name.uppercased()] = key.trimmingCharacters(in: .newlines)
-                text = try await AgentOrderSignatures.sign(text, as: .order, with: "\(folder)/\(name)")
+                text = try await WorkOrderSignatures.sign(text, as: .order, with: "\(folder)/\(name)")
             }
             let changed = SignedDocument(payload: Data("another order\n".utf8), signatures: text.signatures)
-            let asReport = try await AgentOrderSignatures.sign(
+            let asReport = try await WorkOrderSignatures.sign(
                 SignedDocument(payload: text.payload),
                 as: .report,
                 with: "\(folder)/kim"
@@ -62,7 +62,7 @@ struct OrderSignatureTests {
             )
             // An unknown key is shown with the fingerprint that `ssh-keygen` prints.
             let fingerprint = try await Self.keygen("-l", "-f", "\(folder)/kim.pub").split(separator: " ")[1]
-            #expect(AgentOrderSignatures.unknownSignersHint(of: changed).contains(fingerprint))
+            #expect(WorkOrderSignatures.unknownSignersHint(of: changed).contains(fingerprint))
 
             let file = "\(folder)/signers"
             for (name, allowed) in Self.files {
@@ -70,8 +70,8 @@ struct OrderSignatureTests {
                 try Data(lines.utf8).write(to: URL(filePath: file))
                 #expect((AllowedSignersFile(lines) != nil) == allowed.isPlain, "\(name)")
                 for (text, isGood) in [(text, true), (changed, false), (asReport, false), (broken, false)] {
-                    let here = try await AgentOrderSignatures.signers(of: text, as: .order, allowed: file)
-                    let there = try await AgentOrderSignatures.signersByKeygen(of: text, as: .order, allowed: file)
+                    let here = try await WorkOrderSignatures.signers(of: text, as: .order, allowed: file)
+                    let there = try await WorkOrderSignatures.signersByKeygen(of: text, as: .order, allowed: file)
                     #expect(here == there && (isGood || here.isEmpty), "\(name)")
                 }
             }

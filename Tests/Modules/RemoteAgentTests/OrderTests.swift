@@ -8,18 +8,18 @@ struct OrderTests {
     private static let now = Instant(milliseconds: 1_797_700_000_000)
     private static let end = now + .seconds(60)
 
-    private static func order(serial: Int = 5, cluster: String = "c1", notBefore: Instant? = nil) -> AgentOrder {
-        AgentOrder(serial: serial, action: .run, cluster: cluster, notBefore: notBefore, notAfter: end, plan: "{}")
+    private static func order(serial: Int = 5, cluster: String = "c1", notBefore: Instant? = nil) -> WorkOrder {
+        WorkOrder(serial: serial, action: .run, cluster: cluster, notBefore: notBefore, notAfter: end, plan: "{}")
     }
 
-    private static func site(_ now: Instant = now, last: Int = 4, latest: Instant = now) -> AgentOrder.ValidationContext
+    private static func site(_ now: Instant = now, last: Int = 4, latest: Instant = now) -> WorkOrder.ValidationContext
     {
-        AgentOrder.ValidationContext(lastSerial: last, cluster: "c1", now: now, latestSeenTime: latest)
+        WorkOrder.ValidationContext(lastSerial: last, cluster: "c1", now: now, latestSeenTime: latest)
     }
 
     @Test func `an order is accepted only once, within its validity period, and for its own cluster`() throws {
         try Self.order().validate(Self.site())
-        let refused: [(AgentOrder, AgentOrder.ValidationContext, String)] = [
+        let refused: [(WorkOrder, WorkOrder.ValidationContext, String)] = [
             (Self.order(serial: 4), Self.site(), "was used already"),
             (Self.order(serial: 3), Self.site(), "was used already"),
             (Self.order(cluster: "c2"), Self.site(), "is for another cluster"),
@@ -28,32 +28,32 @@ struct OrderTests {
             (Self.order(), Self.site(latest: Self.now + .seconds(3600)), "set it right"),
         ]
         for (order, site, reason) in refused {
-            let refusal = #expect(throws: AgentOrderRejectedError.self) { try order.validate(site) }
+            let refusal = #expect(throws: WorkOrderRejectedError.self) { try order.validate(site) }
             #expect(refusal?.description.contains(reason) == true, "\(reason): \(refusal?.description ?? "")")
         }
     }
 
-    @Test(arguments: [AgentOrder.Action.pause, .abort, .revoke])
+    @Test(arguments: [WorkOrder.Action.pause, .abort, .revoke])
     func `a stop order needs the right cluster, but no new serial, valid date or correct clock`(
-        action: AgentOrder.Action
+        action: WorkOrder.Action
     ) throws {
-        var order = AgentOrder(serial: 4, action: action, cluster: "c1", notAfter: Self.now + .seconds(-1))
+        var order = WorkOrder(serial: 4, action: action, cluster: "c1", notAfter: Self.now + .seconds(-1))
         try order.validate(Self.site(latest: Self.now + .seconds(3600)))
         order.cluster = "c2"
-        #expect(throws: AgentOrderRejectedError.self) { try order.validate(Self.site()) }
+        #expect(throws: WorkOrderRejectedError.self) { try order.validate(Self.site()) }
     }
 
-    private static func signed(_ serial: Int, _ action: AgentOrder.Action) throws -> (AgentOrder, SignedDocument) {
-        let order = AgentOrder(serial: serial, action: action, cluster: "c1", notAfter: end)
+    private static func signed(_ serial: Int, _ action: WorkOrder.Action) throws -> (WorkOrder, SignedDocument) {
+        let order = WorkOrder(serial: serial, action: action, cluster: "c1", notAfter: end)
         return (order, try SignedDocument(order))
     }
 
     @Test func `a stop order is executed once, and never stops work of a newer order`() throws {
-        var record = try AgentState.read(from: "/nowhere/agent.json")
+        var record = try PersistedAgentState.read(from: "/nowhere/agent.json")
         for (order, text) in try [Self.signed(3, .maintain), Self.signed(5, .resume), Self.signed(7, .check)] {
             record.markAccepted(order, text)
         }
-        func awaited(_ action: AgentOrder.Action, standing: Int? = 3) throws -> [Int] {
+        func awaited(_ action: WorkOrder.Action, standing: Int? = 3) throws -> [Int] {
             try (1...8).filter { serial in
                 let (order, text) = try Self.signed(serial, action)
                 return record.isPending(stop: order, text, standing: standing)
@@ -71,10 +71,10 @@ struct OrderTests {
         let (last, text) = try Self.signed(4, .abort)
         let file = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString)
         defer { try? FileManager.default.removeItem(at: file) }
-        var older = AgentState()
+        var older = PersistedAgentState()
         (older.serial, older.lastOrderDigest) = (4, text.digest)
         try older.write(to: file.path)
-        let record = try AgentState.read(from: file.path)
+        let record = try PersistedAgentState.read(from: file.path)
         let (earlier, other) = (try Self.signed(3, .pause), try Self.signed(4, .pause))
         #expect(!record.isPending(stop: last, text, standing: nil))
         #expect(!record.isPending(stop: earlier.0, earlier.1, standing: nil))
@@ -96,12 +96,12 @@ struct OrderTests {
         for name in ["one", "two"] { text.add("-----BEGIN SSH SIGNATURE-----\n\(name)\n-----END SSH SIGNATURE-----") }
         let again = try SignedDocument(fileContents: text.fileContents)
         #expect(again == text && again.signatures.count == 2)
-        #expect(try again.read(AgentOrder.self) == Self.order())
-        #expect(throws: AgentOrderRejectedError.self) {
+        #expect(try again.read(WorkOrder.self) == Self.order())
+        #expect(throws: WorkOrderRejectedError.self) {
             try SignedDocument(fileContents: text.fileContents + Data("more".utf8))
         }
-        #expect(throws: AgentOrderRejectedError.self) {
-            try SignedDocument(payload: Data("{".utf8)).read(AgentOrder.self)
+        #expect(throws: WorkOrderRejectedError.self) {
+            try SignedDocument(payload: Data("{".utf8)).read(WorkOrder.self)
         }
     }
 }

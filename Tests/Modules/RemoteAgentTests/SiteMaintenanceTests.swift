@@ -16,15 +16,15 @@ struct SiteMaintenanceTests {
     /// its number of finished nodes.
     private static func report(
         _ windows: [(MaintenanceWindowOutcome.Result, Int)] = [(.done, 4)],
-        change: (inout MaintenanceRecord) -> Void = { _ in }
-    ) -> SiteReport {
-        var record = MaintenanceRecord()
+        change: (inout UnattendedMaintenanceState) -> Void = { _ in }
+    ) -> RemoteSiteReport {
+        var record = UnattendedMaintenanceState()
         (record.accountedUntil, record.lastSuccess) = (["x1": now], ["x1": lastWeek])
         record.outcomes = windows.map {
             MaintenanceWindowOutcome(maintenance: "x1", closing: now, at: now, result: $0, text: "w-7", nodesDone: $1)
         }
         change(&record)
-        var report = SiteReport(
+        var report = RemoteSiteReport(
             site: "s1",
             number: 1,
             at: now,
@@ -37,7 +37,11 @@ struct SiteMaintenanceTests {
         return report
     }
 
-    private static func stopped(by cause: String?, _ report: SiteReport, of entry: String? = "x1") -> SiteReport {
+    private static func stopped(
+        by cause: String?,
+        _ report: RemoteSiteReport,
+        of entry: String? = "x1"
+    ) -> RemoteSiteReport {
         var report = report
         report.run = .init(run: "r1", state: "paused", reason: nil, nodesDone: 1, nodesTotal: 4)
         report.run?.stoppedBy = cause
@@ -45,21 +49,21 @@ struct SiteMaintenanceTests {
         return report
     }
 
-    private static func changed(_ change: (inout SiteReport) -> Void) -> SiteReport {
+    private static func changed(_ change: (inout RemoteSiteReport) -> Void) -> RemoteSiteReport {
         var report = report()
         change(&report)
         return report
     }
 
-    private static func open(isPaused: Bool) -> SiteReport {
-        var window = MaintenanceRecord.OpenWindow(closing: now)
+    private static func open(isPaused: Bool) -> RemoteSiteReport {
+        var window = UnattendedMaintenanceState.CurrentWindowProgress(closing: now)
         (window.problem, window.isPaused) = ("w-7", isPaused)
         return report { $0.open = ["x1": window] }
     }
 
     private static let notice = PendingHookNotification(event: "blocked", at: now, text: "w-7")
 
-    private static let cases: [(report: SiteReport, state: String, line: String)] = [
+    private static let cases: [(report: RemoteSiteReport, state: String, line: String)] = [
         (report(), "good", "x1: last window: done; last success: \(lastWeek)"),
         (report([(.failed, 0), (.nothingNeeded, 0)]), "good", "last window: nothing needed"),
         (report([(.skipped, 0)]), "good", "last window: skipped"),
@@ -89,18 +93,18 @@ struct SiteMaintenanceTests {
 
     @Test(arguments: cases)
     func `a site is good only if neither its windows nor its run need a person`(
-        report: SiteReport,
+        report: RemoteSiteReport,
         state: String,
         line: String
     ) throws {
-        let entries = SiteStatus.all([try SignedDocument(report).read(SiteReport.self)], now: Self.now)
+        let entries = RemoteSiteStatus.all([try SignedDocument(report).read(RemoteSiteReport.self)], now: Self.now)
         #expect(entries.map(\.state.word) == [state])
         let json = String(decoding: try JSONEncoder().encode(entries), as: UTF8.self)
-        let table = SitesTableRenderer(entries, now: Self.now).text(width: 200, color: false)
-        for text in [table, SitesHTMLRenderer(entries, now: Self.now).text, json] {
+        let table = RemoteSitesTableRenderer(entries, now: Self.now).text(width: 200, color: false)
+        for text in [table, RemoteSitesHTMLRenderer(entries, now: Self.now).text, json] {
             #expect(text.contains(line), "\(text)")
         }
-        let korean = SitesHTMLRenderer(entries, now: Self.now, language: .ko).text
+        let korean = RemoteSitesHTMLRenderer(entries, now: Self.now, language: .ko).text
         #expect(UntranslatedWordFinder.english(in: korean, names: []).isEmpty)
     }
 
@@ -114,11 +118,11 @@ struct SiteMaintenanceTests {
 
     @Test func `the failure of a revoked maintenance entry is not a problem`() {
         let report = Self.report([(.failed, 0)]) { $0.accountedUntil = [:] }
-        #expect(SiteStatus([report], now: Self.now)?.problems == [])
+        #expect(RemoteSiteStatus([report], now: Self.now)?.problems == [])
     }
 
     @Test func `the days until the certificate ends count from now`() {
         let report = Self.changed { $0.certificateExpiry = Self.now + .seconds(100 * 86_400) }
-        #expect(SiteStatus([report], now: Self.now + .seconds(60))?.certificateDaysLeft == 99)
+        #expect(RemoteSiteStatus([report], now: Self.now + .seconds(60))?.certificateDaysLeft == 99)
     }
 }

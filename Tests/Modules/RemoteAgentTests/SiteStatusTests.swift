@@ -10,9 +10,10 @@ import Testing
 struct SiteStatusTests {
     private static let now = Instant(milliseconds: 1_797_700_000_000)
 
-    private static func report(_ site: String, _ number: Int, ago seconds: Int = 0, serial: Int = 7) -> SiteReport {
+    private static func report(_ site: String, _ number: Int, ago seconds: Int = 0, serial: Int = 7) -> RemoteSiteReport
+    {
         let at = now + .seconds(-seconds)
-        return SiteReport(
+        return RemoteSiteReport(
             site: site,
             number: number,
             at: at,
@@ -25,7 +26,7 @@ struct SiteStatusTests {
 
     /// Reports of four sites: one is silent, one rejected an order, one waits, and one misses its availability
     /// objective.
-    private static var reports: [SiteReport] {
+    private static var reports: [RemoteSiteReport] {
         var refused = report("refusing", 1, ago: 300)
         refused.failures = [.init(order: "8.order", reason: "has expired")]
         var waiting = report("waiting", 4)
@@ -45,10 +46,10 @@ struct SiteStatusTests {
         return [report("silent", 1, ago: 9000), refused, report("refusing", 2), before, waiting, below]
     }
 
-    private static let entries = SiteStatus.all(reports, now: now)
+    private static let entries = RemoteSiteStatus.all(reports, now: now)
 
     @Test func `a rejected order is shown until a later order is accepted`() throws {
-        func troubles(_ reports: [SiteReport]) -> [String]? { SiteStatus(reports, now: Self.now)?.problems }
+        func troubles(_ reports: [RemoteSiteReport]) -> [String]? { RemoteSiteStatus(reports, now: Self.now)?.problems }
         let refusing = Self.reports.filter { $0.site == "refusing" }
         #expect(troubles(refusing) == ["8.order: has expired"])
         #expect(troubles(refusing + [Self.report("refusing", 3, serial: 9)]) == [])
@@ -59,7 +60,7 @@ struct SiteStatusTests {
             Self.report("again", 90, ago: 600, serial: 3), Self.report("again", 91, ago: -9000, serial: 4),
             Self.report("again", 1, ago: 60, serial: 5),
         ]
-        #expect(SiteStatus(reports, now: Self.now)?.serial == 5)
+        #expect(RemoteSiteStatus(reports, now: Self.now)?.serial == 5)
     }
 
     @Test(arguments: [("aborted", 0), ("aborted", 2), ("running", 2)])
@@ -69,7 +70,7 @@ struct SiteStatusTests {
         report.run?.nodesCordoned = cordoned
         let isTrouble = state == "aborted" && cordoned > 0
         #expect(
-            SiteStatus([report], now: Self.now)?.problems
+            RemoteSiteStatus([report], now: Self.now)?.problems
                 == (isTrouble ? ["run-1 has left 2 nodes cordoned"] : [])
         )
     }
@@ -78,11 +79,11 @@ struct SiteStatusTests {
     @Test func `a note is shown but does not change the state of a good site`() throws {
         var report = Self.report("ecs", 1, ago: 300)
         report.notes = ["no snapshot"]
-        let entry = try #require(SiteStatus([report, Self.report("ecs", 2)], now: Self.now))
+        let entry = try #require(RemoteSiteStatus([report, Self.report("ecs", 2)], now: Self.now))
         #expect(entry.notes == ["no snapshot"] && entry.problems.isEmpty && entry.waiting.isEmpty)
-        let text = SitesTableRenderer([entry], now: Self.now).text(width: 200, color: false)
+        let text = RemoteSitesTableRenderer([entry], now: Self.now).text(width: 200, color: false)
         #expect(text.contains("ecs: no snapshot") && text.contains("good") && !text.contains("needs you"), "\(text)")
-        #expect(SitesHTMLRenderer([entry], now: Self.now).text.contains("no snapshot"))
+        #expect(RemoteSitesHTMLRenderer([entry], now: Self.now).text.contains("no snapshot"))
     }
 
     @Test func `a site lists its waiting orders and runs, and its last runs with the newest first`() throws {
@@ -94,15 +95,15 @@ struct SiteStatusTests {
 
     @Test func `sites that need a person come first, in the table and on the page, in English and Korean`() throws {
         let order = ["below", "refusing", "silent", "waiting"]
-        for text in [SitesTableRenderer(Self.entries, now: Self.now).text(width: 200, color: false)]
-            + ReportLanguage.allCases.map({ SitesHTMLRenderer(Self.entries, now: Self.now, language: $0).text })
+        for text in [RemoteSitesTableRenderer(Self.entries, now: Self.now).text(width: 200, color: false)]
+            + ReportLanguage.allCases.map({ RemoteSitesHTMLRenderer(Self.entries, now: Self.now, language: $0).text })
         {
             let places = try order.map { try #require(text.firstRange(of: $0)).lowerBound }
             #expect(places == places.sorted(), "\(text)")
         }
-        let page = SitesHTMLRenderer(Self.entries, now: Self.now).text
+        let page = RemoteSitesHTMLRenderer(Self.entries, now: Self.now).text
         #expect(page.contains("<span class=\"name\">Need you</span><span class=\"value\"><span class=\"bad\">3</span>"))
-        let korean = SitesHTMLRenderer(Self.entries, now: Self.now, language: .ko).text
+        let korean = RemoteSitesHTMLRenderer(Self.entries, now: Self.now, language: .ko).text
         #expect(
             UntranslatedWordFinder.english(
                 in: korean,
@@ -115,8 +116,8 @@ struct SiteStatusTests {
     private static let facts = ["1.2.3", "has expired", "1 of 2 people", "waits for a person", "finished", "silent"]
 
     @Test func `the table, the page and the JSON have the same facts`() throws {
-        let text = SitesTableRenderer(Self.entries, now: Self.now).text(width: 400, color: false)
-        let page = SitesHTMLRenderer(Self.entries, now: Self.now).text
+        let text = RemoteSitesTableRenderer(Self.entries, now: Self.now).text(width: 400, color: false)
+        let page = RemoteSitesHTMLRenderer(Self.entries, now: Self.now).text
         let json = String(decoding: try JSONEncoder().encode(Self.entries), as: UTF8.self)
         for fact in Self.facts where fact != "finished" { #expect(text.contains(fact), "\(fact)\n\(text)") }
         for fact in Self.facts { #expect(page.contains(fact) && json.contains(fact), "\(fact)\n\(page)") }
@@ -127,7 +128,7 @@ struct SiteStatusTests {
     @Test func `the page is self-contained and escapes markup from reports`() throws {
         var odd = Self.report("<script>alert(1)</script>", 1)
         odd.failures = [.init(order: "\"><img src=x>", reason: "&")]
-        let page = SitesHTMLRenderer(SiteStatus.all([odd], now: Self.now), now: Self.now).text
+        let page = RemoteSitesHTMLRenderer(RemoteSiteStatus.all([odd], now: Self.now), now: Self.now).text
         #expect(!page.contains("<script") && !page.contains("<img") && !page.contains("://"))
     }
 }

@@ -5,7 +5,7 @@ import Testing
 @testable import Reporting
 
 struct MeasuredDurationsTests {
-    private let defaults = DurationEstimates()
+    private let defaults = WaveDurationEstimates()
 
     private func node(_ name: String, drain: Double, service: Double, recovery: Double = 0) -> SingleRunReport.Node {
         SingleRunReport.Node(
@@ -30,33 +30,33 @@ struct MeasuredDurationsTests {
         #expect(MeasuredDurations(Array(nodes.dropLast())).estimates() == defaults)
         let measured = MeasuredDurations(nodes)
         #expect(measured.maintenanceCount == 5)
-        #expect(measured.estimates().maintenance == TimeEstimate(low: 100, high: 500))
+        #expect(measured.estimates().maintenance == EstimatedDurationRange(low: 100, high: 500))
         #expect(measured.estimates().round == defaults.round)
     }
 
     @Test func `the recovery estimate uses only nodes that had evictions`() {
         let nodes = (1...6).map { node("w-\($0)", drain: 0, service: 1, recovery: Double($0 - 1)) }
-        #expect(MeasuredDurations(nodes).estimates().recovery == TimeEstimate(low: 1, high: 5))
+        #expect(MeasuredDurations(nodes).estimates().recovery == EstimatedDurationRange(low: 1, high: 5))
         #expect(MeasuredDurations(Array(nodes.dropLast())).estimates().recovery == defaults.recovery)
     }
 
     @Test func `the slowest and the quickest tenth do not count`() {
         let nodes = (0...20).map { node("w-\($0)", drain: Double(10 + $0), service: Double(100 + $0)) }
         let estimates = MeasuredDurations(nodes).estimates()
-        #expect(estimates.maintenance == TimeEstimate(low: 102, high: 118))
-        #expect(estimates.round == TimeEstimate(low: 12, high: 28))
+        #expect(estimates.maintenance == EstimatedDurationRange(low: 102, high: 118))
+        #expect(estimates.round == EstimatedDurationRange(low: 12, high: 28))
     }
 
     @Test func `a node that was measured twice has a range of its own`() {
         let nodes = [("w-1", 300.0), ("w-1", 360), ("w-2", 90)].map { node($0.0, drain: 5, service: $0.1) }
         let estimates = MeasuredDurations(nodes).estimates()
-        #expect(estimates.maintenanceByNode == ["w-1": TimeEstimate(low: 300, high: 360)])
+        #expect(estimates.maintenanceByNode == ["w-1": EstimatedDurationRange(low: 300, high: 360)])
         #expect(estimates.maintenance == defaults.maintenance)
     }
 
     @Test func `the spread of a node's estimate comes from the measurements of all nodes`() {
         let nodes = ["w-1", "w-2", "w-3"].flatMap { name in [100, 200].map { node(name, drain: 5, service: $0) } }
-        let range = TimeEstimate(low: 150 * 0.5, high: 150 * 2)
+        let range = EstimatedDurationRange(low: 150 * 0.5, high: 150 * 2)
         #expect(MeasuredDurations(nodes).estimates().maintenanceByNode == ["w-1": range, "w-2": range, "w-3": range])
     }
 

@@ -7,7 +7,7 @@ import Testing
 
 struct PlanForecastTests {
     private let solo = WorkloadID.deployment("solo")
-    private let none = TimeEstimate(low: 0, high: 0)
+    private let none = EstimatedDurationRange(low: 0, high: 0)
 
     private var cluster: Cluster {
         let homes = [("web-0", "n-1"), ("web-1", "n-1"), ("web-2", "n-2"), ("solo-0", "n-2")]
@@ -33,11 +33,11 @@ struct PlanForecastTests {
     }
 
     private func forecast(_ waves: Wave...) -> PlanForecast {
-        let estimates = DurationEstimates(
-            round: TimeEstimate(low: 10, high: 20),
-            maintenance: TimeEstimate(low: 100, high: 200),
-            recovery: TimeEstimate(low: 1, high: 2),
-            maintenanceByNode: ["n-2": TimeEstimate(low: 300, high: 400)]
+        let estimates = WaveDurationEstimates(
+            round: EstimatedDurationRange(low: 10, high: 20),
+            maintenance: EstimatedDurationRange(low: 100, high: 200),
+            recovery: EstimatedDurationRange(low: 1, high: 2),
+            maintenanceByNode: ["n-2": EstimatedDurationRange(low: 300, high: 400)]
         )
         return PlanForecast(Plan(waves), on: cluster, estimates)
     }
@@ -45,14 +45,14 @@ struct PlanForecastTests {
     @Test func `pods evicted one at a time take a round each, and only a single-pod workload is down`() {
         let effects = forecast(wave(["n-1"], rounds: 2, limit: [.web]), wave(["n-2"], limit: [.web, solo])).impacts
         #expect(effects[.web]?.down == none && effects[.web]?.moves == 3)
-        #expect(effects[.web]?.belowDesired == TimeEstimate(low: 30, high: 60))
-        #expect(effects[solo]?.down == TimeEstimate(low: 10, high: 20))
+        #expect(effects[.web]?.belowDesired == EstimatedDurationRange(low: 30, high: 60))
+        #expect(effects[solo]?.down == EstimatedDurationRange(low: 10, high: 20))
     }
 
     @Test func `pods evicted together are down for a round, and a waiting pod for the whole maintenance`() {
         let effects = forecast(wave(["n-1", "n-2"], stay: solo)).impacts
-        #expect(effects[.web]?.down == TimeEstimate(low: 10, high: 20))
-        #expect(effects[solo]?.down == TimeEstimate(low: 310, high: 420))
+        #expect(effects[.web]?.down == EstimatedDurationRange(low: 10, high: 20))
+        #expect(effects[solo]?.down == EstimatedDurationRange(low: 310, high: 420))
     }
 
     @Test func `an error budget covers all workloads of the objective, and excluded maintenance spends none`() throws {

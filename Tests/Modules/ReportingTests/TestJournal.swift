@@ -12,7 +12,7 @@ struct TestJournal {
     /// The number of healthy pods from each second on. Nil means unobserved.
     typealias HealthyPodCounts = KeyValuePairs<Double, Int?>
 
-    var run = RunRecord(
+    var run = RunMetadata(
         id: "r-1",
         startedAt: TestJournal.at(0),
         startedBy: "ops@bastion",
@@ -59,8 +59,8 @@ struct TestJournal {
         add([start + 40: .verified(node: node), start + 42: .uncordoned(node: node)])
     }
 
-    var entry: AvailabilityHistory.RunEntry {
-        var entry = AvailabilityHistory.RunEntry(run: run, plan: plan, events: events, samples: samples)
+    var entry: AvailabilityHistory.JournaledRun {
+        var entry = AvailabilityHistory.JournaledRun(run: run, plan: plan, events: events, samples: samples)
         entry.isActive = isRunning
         entry.evictionRequests = evictionRequests
         return entry

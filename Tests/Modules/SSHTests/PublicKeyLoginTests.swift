@@ -110,12 +110,12 @@ import Testing
             }
             try await server.withAgent { agent in
                 for socket in [server.path("agent"), "/no/such/socket"] {
-                    #expect(await SSHAgent.keys(socket, on: group).isEmpty)
+                    #expect(await SSHAgentKeyLister.keys(socket, on: group).isEmpty)
                 }
                 try await server.addToAgent(path)
                 let key = try KnownHostsTests.key(server.publicKey("user"))
                 #expect(try SSHPrivateKey.publicInfo(path).publicKey == key)
-                #expect(await SSHAgent.keys(server.path("agent"), on: group) == [key])
+                #expect(await SSHAgentKeyLister.keys(server.path("agent"), on: group) == [key])
                 try await server.expectLogin(server.credential, agent)
             }
         }

@@ -37,7 +37,7 @@ import Testing
     }
 
     @Test func `output is delivered as it arrives, with its stream`() async throws {
-        let (stream, continuation) = AsyncStream.makeStream(of: SSHOutput.self)
+        let (stream, continuation) = AsyncStream.makeStream(of: SSHOutputChunk.self)
         try await TestSSHServer.connected { _, connection async throws in
             let command = "echo first; cat >/dev/null; echo late >&2"
             #expect(try await connection.execute(command) { continuation.yield($0) }.succeeded)

@@ -10,8 +10,8 @@ import Testing
         _ files: [String: String],
         _ variables: [String: String] = [:],
         names: [String: String] = [:]
-    ) -> SSHConfigEnvironment {
-        SSHConfigEnvironment(
+    ) -> SSHConfigSystemAccess {
+        SSHConfigSystemAccess(
             home: "/home/ops",
             localUser: "ops",
             variable: { variables[$0] },
@@ -98,11 +98,11 @@ import Testing
     }
 
     @Test(arguments: [
-        ("~/agent.sock", ResolvedSSHHost.Agent.socket("/home/ops/agent.sock")), ("none", .none),
+        ("~/agent.sock", ResolvedSSHHost.IdentityAgent.socket("/home/ops/agent.sock")), ("none", .none),
         ("SSH_AUTH_SOCK", .environment), ("$OTHER", .socket("/other")), ("$UNSET", .none),
         ("${OTHER}.2", .socket("/other.2")), ("~kim/a", .socket("/home/kim/a")),
     ])
-    func `an agent is named in several ways`(value: String, agent: ResolvedSSHHost.Agent) throws {
+    func `an agent is named in several ways`(value: String, agent: ResolvedSSHHost.IdentityAgent) throws {
         let surroundings = environment(["config": "IdentityAgent \(value)"], ["OTHER": "/other"])
         #expect(try SSHConfig(file: "config", surroundings).host("a").agent == agent)
     }

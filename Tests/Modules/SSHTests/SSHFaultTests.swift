@@ -138,7 +138,7 @@ struct FaultScenario: Sendable, CustomTestStringConvertible {
         }
     }
 
-    private static func inUpload(_ fault: StallingProxy.ConnectionFault, _ options: SSHTransferOptions) async throws {
+    private static func inUpload(_ fault: StallingProxy.ConnectionFault, _ options: SSHUploadOptions) async throws {
         try await proxied { server, proxy, endpoint in
             let connection = try await server.connect(to: endpoint)
             proxy.inject(fault, after: 1_000_000)

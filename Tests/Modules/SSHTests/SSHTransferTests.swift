@@ -12,7 +12,7 @@ import Testing
         try FileManager.default.attributesOfItem(atPath: path)[.posixPermissions] as? Int
     }
 
-    private func partial(of file: SSHLocalFile) -> String { ".remote.\(file.sha256.prefix(12)).part" }
+    private func partial(of file: UploadSourceFile) -> String { ".remote.\(file.sha256.prefix(12)).part" }
 
     @Test func `a file of any size arrives whole`() async throws {
         try await TestSSHServer.connected { server, connection in
@@ -60,21 +60,21 @@ import Testing
         try await TestSSHServer.connected { server, connection in
             let file = try await server.file(.sample(3_000_000))
             _ = try await server.file(.sample(left, seed: seed), partial(of: file))
-            let seen = Mutex<[SSHTransferProgress]>([])
-            let options = SSHTransferOptions(onProgress: { step in seen.withLock { $0.append(step) } })
+            let seen = Mutex<[SSHUploadProgress]>([])
+            let options = SSHUploadOptions(onProgress: { step in seen.withLock { $0.append(step) } })
             let outcome = try await connection.upload(file, to: server.path("remote"), options: options)
             #expect(outcome == .uploaded(resumedAt: resumed))
             #expect(server.content("remote") == server.content("local"))
             let steps = seen.withLock { $0 }
             #expect(steps.first?.done == (left > 3_000_000 ? 0 : UInt64(left)))
-            #expect(steps.last == SSHTransferProgress(done: 3_000_000, total: 3_000_000))
+            #expect(steps.last == SSHUploadProgress(done: 3_000_000, total: 3_000_000))
         }
     }
 
     @Test func `a slow upload reports progress, and does not time out while it progresses`() async throws {
         try await TestSSHServer.connected { server, connection in
             let seen = Mutex<[UInt64]>([])
-            var options = SSHTransferOptions.pausing {
+            var options = SSHUploadOptions.pausing {
                 let before = seen.withLock { $0.count }
                 try await wait { seen.withLock { $0.count } > before }
             }
@@ -106,7 +106,7 @@ import Testing
     @Test func `a bad target or a changed local file is reported, and no file is left`() async throws {
         try await TestSSHServer.connected { server, connection in
             let file = try await server.file(.sample(10_000))
-            func expect(_ problem: SSHTransferError, at target: String) async {
+            func expect(_ problem: SSHUploadError, at target: String) async {
                 await #expect(throws: SSHError.transferFailed(server.endpoint, path: target, problem)) {
                     try await connection.upload(file, to: target)
                 }
@@ -135,13 +135,15 @@ import Testing
 
     @Test(arguments: [("/no/such/file", "No such file or directory"), ("/tmp", "Is a directory")])
     func `a local file that is missing or a folder is named`(path: String, reason: String) async {
-        await #expect(throws: SSHError.fileUnreadable(path: path, reason: reason)) { try await SSHLocalFile.open(path) }
+        await #expect(throws: SSHError.fileUnreadable(path: path, reason: reason)) {
+            try await UploadSourceFile.open(path)
+        }
     }
 
     @Test func `the rate limit is respected`() async throws {
         try await TestSSHServer.connected { server, connection in
             let (clock, file) = (RecordingClock(), try await server.file(.sample(1_000_000)))
-            let options = SSHTransferOptions(bytesPerSecond: 100_000, clock: clock)
+            let options = SSHUploadOptions(bytesPerSecond: 100_000, clock: clock)
             _ = try await connection.upload(file, to: server.path("remote"), options: options)
             #expect(clock.pauses == Array(repeating: .seconds(1), count: 9))
         }
@@ -161,7 +163,7 @@ import Testing
     ) async throws {
         try await TestSSHServer.connected { server, first in
             let (file, target) = (try await server.file(.sample(1_000_000)), server.path("remote"))
-            let options = SSHTransferOptions.pausing { try await Task.sleep(for: .seconds(60)) }
+            let options = SSHUploadOptions.pausing { try await Task.sleep(for: .seconds(60)) }
             let uploading = Task { try await first.upload(file, to: target, options: options) }
             try await wait { server.content(partial(of: file))?.count ?? 0 >= 90_000 }
             #expect(try mode(server.path(partial(of: file))) == 0o600)
@@ -185,14 +187,14 @@ import Testing
         try await TestSSHServer.connected { server, connection in
             try await server.withDisk("size=1m") {
                 let target = server.path("disk/file")
-                let refusal = SSHTransferError.noSpace(needed: 1_048_577, free: 1_048_576)
+                let refusal = SSHUploadError.noSpace(needed: 1_048_577, free: 1_048_576)
                 await #expect(throws: SSHError.transferFailed(server.endpoint, path: target, refusal)) {
                     try await connection.upload(server.file(.sample(1_048_577)), to: target)
                 }
                 #expect(try server.files(in: "disk").isEmpty)
                 let lines = String(repeating: "touch ~/ran\n", count: 80_000)
                 let file = try await server.file(Data(lines.utf8))
-                let hog = SSHTransferOptions.pausing {
+                let hog = SSHUploadOptions.pausing {
                     if server.content("disk/hog") == nil { _ = try await server.file(.sample(600_000), "disk/hog") }
                 }
                 await expectFailure("\(target): no space left") {

@@ -100,9 +100,9 @@ final class RecordingClock: Clock {
     }
 }
 
-extension SSHTransferOptions {
+extension SSHUploadOptions {
     /// Options that call `onPause` after each 100,000 bytes sent.
-    static func pausing(_ onPause: @escaping @Sendable () async throws -> Void) -> SSHTransferOptions {
-        SSHTransferOptions(bytesPerSecond: 100_000, clock: RecordingClock(onPause: onPause))
+    static func pausing(_ onPause: @escaping @Sendable () async throws -> Void) -> SSHUploadOptions {
+        SSHUploadOptions(bytesPerSecond: 100_000, clock: RecordingClock(onPause: onPause))
     }
 }

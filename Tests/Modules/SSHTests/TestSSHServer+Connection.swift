@@ -88,9 +88,9 @@ extension TestSSHServer {
     }
 
     /// Writes a local file and opens it for an upload.
-    func file(_ content: Data, _ name: String = "local") async throws -> SSHLocalFile {
+    func file(_ content: Data, _ name: String = "local") async throws -> UploadSourceFile {
         try content.write(to: folder.appending(path: name))
-        return try await SSHLocalFile.open(path(name))
+        return try await UploadSourceFile.open(path(name))
     }
 
     func content(_ name: String) -> Data? { FileManager.default.contents(atPath: path(name)) }

@@ -19,7 +19,7 @@ struct JournalDiskFailureTests {
             try db.execute(sql: "PRAGMA max_page_count = \(pages + 3)")
         }
         var acknowledged: [RunEvent] = []
-        let error = await #expect(throws: HistoryError.self) {
+        let error = await #expect(throws: HistoryDatabaseError.self) {
             for number in 0..<1000 {
                 let event = RunEvent.halted(reason: String(repeating: "x", count: 200) + "\(number)")
                 try await journal.record(event)
@@ -37,7 +37,7 @@ struct JournalDiskFailureTests {
     @Test func `a disk that became read-only gives a clear error`() async throws {
         let journal = try await site.begun()
         try await journal.database.writeWithoutTransaction { try $0.execute(sql: "PRAGMA query_only = 1") }
-        let error = await #expect(throws: HistoryError.self) { try await journal.record(.resumed) }
+        let error = await #expect(throws: HistoryDatabaseError.self) { try await journal.record(.resumed) }
         #expect(error?.description.contains("readonly") == true)
         #expect(try await journal.events().isEmpty)
     }
@@ -50,7 +50,7 @@ struct JournalDiskFailureTests {
         try await fill()
         try site.execute(change + " WHERE kind = 'drained'")
         for journal in [try site.read(), try site.open()] {
-            let error = try await #require(throws: HistoryError.self) { try await journal.events() }
+            let error = try await #require(throws: HistoryDatabaseError.self) { try await journal.events() }
             if case .checksumMismatch(site.file, "r-1", _) = error {} else { Issue.record(error) }
         }
     }
@@ -58,7 +58,7 @@ struct JournalDiskFailureTests {
     @Test func `the error for an unknown kind of entry names its position`() async throws {
         let journal = try await site.begun([.finished])
         try site.execute(#"UPDATE events SET event = '{"paused":{}}', seal = NULL"#)
-        let error = HistoryError.unreadable(file: site.file, run: "r-1", sequence: 1)
+        let error = HistoryDatabaseError.unreadable(file: site.file, run: "r-1", sequence: 1)
         await #expect(throws: error) { try await journal.events() }
     }
 
@@ -79,7 +79,7 @@ struct JournalDiskFailureTests {
                     #expect(events == JournalExamples.events, "byte \(offset)")
                 }
                 try journal.close()
-            } catch let error as HistoryError {
+            } catch let error as HistoryDatabaseError {
                 refused += 1
                 #expect(!error.description.contains("\n"))
             }
@@ -90,7 +90,7 @@ struct JournalDiskFailureTests {
     @Test func `damaged pages are noticed when they are read`() async throws {
         try await fill()
         try site.damage { bytes in for index in 4096..<bytes.count { bytes[index] = 0xA5 } }
-        #expect(throws: HistoryError.damaged(file: site.file)) { try site.read() }
+        #expect(throws: HistoryDatabaseError.damaged(file: site.file)) { try site.read() }
     }
 
     @Test func `a truncated file is rejected`() async throws {
@@ -98,7 +98,7 @@ struct JournalDiskFailureTests {
         let intact = try Data(contentsOf: URL(filePath: site.file))
         for length in [100, 4096, 8192, 20_000] {
             try site.damage { $0 = intact.prefix(length) }
-            #expect(throws: HistoryError.self, "\(length) bytes") { try site.open() }
+            #expect(throws: HistoryDatabaseError.self, "\(length) bytes") { try site.open() }
         }
     }
 

@@ -3,11 +3,11 @@ import Rollout
 
 /// One example of each kind of record, with text that is hard to encode.
 enum JournalExamples {
-    static let run: RunRecord = run("r-1")
+    static let run: RunMetadata = run("r-1")
 
-    static func run(_ id: String, at second: Int64 = 0) -> RunRecord {
+    static func run(_ id: String, at second: Int64 = 0) -> RunMetadata {
         let plan = "{\"kind\": \"Plan\", \"name\": \"it's 50 % – naïve\"}\n"
-        return RunRecord(id: id, startedAt: at(second), startedBy: "ops@bastion", cluster: "customer-a", plan: plan)
+        return RunMetadata(id: id, startedAt: at(second), startedBy: "ops@bastion", cluster: "customer-a", plan: plan)
     }
 
     static let pod = PodID(namespace: "shop", name: "web-0")

@@ -26,7 +26,7 @@ struct JournalFileTests {
         _ = try site.open()
         #expect(try permissions(site.folder) == 0o755)
         chmod(site.folder, 0o777)
-        #expect(throws: HistoryError.self) { try site.open() }
+        #expect(throws: HistoryDatabaseError.self) { try site.open() }
     }
 
     @Test func `the cluster identity file is made private, also if an earlier release wrote it`() throws {
@@ -40,8 +40,8 @@ struct JournalFileTests {
     @Test func `two readers see all events so far, cannot write, and do not block the writer`() async throws {
         let journal = try await site.begun()
         let readers = [try site.read(), try site.read()]
-        await #expect(throws: HistoryError.self) { try await readers[0].begin(JournalExamples.run("r-2")) }
-        await #expect(throws: HistoryError.self) {
+        await #expect(throws: HistoryDatabaseError.self) { try await readers[0].begin(JournalExamples.run("r-2")) }
+        await #expect(throws: HistoryDatabaseError.self) {
             try await readers[0].recordSamples(JournalExamples.samples, run: "r-1")
         }
         for (count, event) in JournalExamples.events.enumerated() {

@@ -108,7 +108,7 @@ struct JournalFormatTests {
         .drifted(reason: "why"),
         .skipped(node: "w-1", reason: "why", code: .atVersion),
         .relocating(
-            PodRelocation(pod: pod, uid: "u", node: "w-1", workload: web, healthy: 3, onNode: 2),
+            RebalancePodMove(pod: pod, uid: "u", node: "w-1", workload: web, healthy: 3, onNode: 2),
             NodeUtilizationRange(highest: 90, lowest: 10)
         ),
         .relocated(pod: pod, hasLeft: true),

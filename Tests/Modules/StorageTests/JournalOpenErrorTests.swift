@@ -7,14 +7,14 @@ struct JournalOpenErrorTests {
     private let site = TemporaryStateFolder()
 
     /// Expects that opening the file fails with this error, both for reading and for writing.
-    private func expectOpenError(_ error: HistoryError, sourceLocation: SourceLocation = #_sourceLocation) {
+    private func expectOpenError(_ error: HistoryDatabaseError, sourceLocation: SourceLocation = #_sourceLocation) {
         #expect(throws: error, sourceLocation: sourceLocation) { try site.read() }
         #expect(throws: error, sourceLocation: sourceLocation) { try site.open() }
         #expect(!error.description.contains("\n"), sourceLocation: sourceLocation)
     }
 
     @Test func `the error for a missing file says how to create one`() {
-        let error = #expect(throws: HistoryError.self) { try site.read() }
+        let error = #expect(throws: HistoryDatabaseError.self) { try site.read() }
         let line = "no runs are recorded in \(site.file): run one first or name another with --state-dir"
         #expect(error?.description == line)
         #expect(!FileManager.default.fileExists(atPath: site.file))
@@ -24,7 +24,7 @@ struct JournalOpenErrorTests {
     func `an empty or half-initialized file has no runs, and can be written`(made: String?) async throws {
         try Data().write(to: URL(filePath: site.file))
         if let made { try site.execute(made) }
-        #expect(throws: HistoryError.noRuns(file: site.file)) { try site.read() }
+        #expect(throws: HistoryDatabaseError.noRuns(file: site.file)) { try site.read() }
         #expect(try await site.open().runs().isEmpty)
     }
 
@@ -33,7 +33,7 @@ struct JournalOpenErrorTests {
         try site.execute("INSERT INTO grdb_migrations VALUES ('3 from the future')")
         expectOpenError(.newerSchema(file: site.file))
         let line = "x was written by a newer evenkeel: use that release, or name another folder with --state-dir"
-        #expect(HistoryError.newerSchema(file: "x").description == line)
+        #expect(HistoryDatabaseError.newerSchema(file: "x").description == line)
     }
 
     @Test func `another program's SQLite file is refused and left alone`() throws {
@@ -51,7 +51,7 @@ struct JournalOpenErrorTests {
     @Test func `a folder that cannot be created gives an error with the path`() throws {
         try Data().write(to: URL(filePath: site.folder + "/file"))
         let file = site.folder + "/file/state.db"
-        let error = try #require(throws: HistoryError.self) { try SQLiteJournal.open(path: file) }
+        let error = try #require(throws: HistoryDatabaseError.self) { try SQLiteJournal.open(path: file) }
         if case .cannotOpen(file, _) = error {} else { Issue.record(error) }
     }
 }

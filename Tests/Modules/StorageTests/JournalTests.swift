@@ -63,11 +63,13 @@ struct JournalTests {
         #expect(try await journal.runs().count == 1)
         var other = JournalExamples.run
         other.cluster = "customer-b"
-        await #expect(throws: HistoryError.runExists(file: site.file, run: "r-1")) { try await journal.begin(other) }
+        await #expect(throws: HistoryDatabaseError.runExists(file: site.file, run: "r-1")) {
+            try await journal.begin(other)
+        }
     }
 
     @Test func `nothing can be written for a run that has not begun`() async throws {
-        let (journal, missing) = (try site.open(), HistoryError.noSuchRun(file: site.file, run: "r-1"))
+        let (journal, missing) = (try site.open(), HistoryDatabaseError.noSuchRun(file: site.file, run: "r-1"))
         await #expect(throws: missing) { try await journal.record(.finished) }
         await #expect(throws: missing) { try await journal.intend(.cordon(node: "w")) }
         await #expect(throws: missing) { try await journal.recordSamples(JournalExamples.samples, run: "r-1") }

@@ -14,7 +14,7 @@ struct ObservationDatabaseTests {
 
     private static let budget = BudgetID(namespace: "shop", name: "web")
 
-    private func filled() async throws -> HealthDatabase {
+    private func filled() async throws -> HealthObservationDatabase {
         func node(_ second: Int64, ready: Int) -> HealthObservation {
             HealthObservation(at: at(second), subject: .node("n-1"), healthy: ready, wanted: 1, zone: "a")
         }
@@ -107,10 +107,10 @@ struct ObservationDatabaseTests {
     }
 
     @Test func `a missing file gives nil, and a run journal is rejected as the wrong kind of file`() throws {
-        #expect(try HealthDatabase.openForReading(path: site.observationsFile) == nil)
+        #expect(try HealthObservationDatabase.openForReading(path: site.observationsFile) == nil)
         try site.open().close()
-        #expect(throws: HistoryError.foreignFile(file: site.file)) {
-            try HealthDatabase.openForReading(path: site.file)
+        #expect(throws: HistoryDatabaseError.foreignFile(file: site.file)) {
+            try HealthObservationDatabase.openForReading(path: site.file)
         }
     }
 
@@ -185,7 +185,7 @@ struct ObservationDatabaseTests {
         #expect(try await down(after: seen, empty) == [between(0, 100)])
     }
 
-    private static let invalidImports: [([String], HistoryTransfer.ImportError)] = [
+    private static let invalidImports: [([String], HistoryImportExport.ImportError)] = [
         ([], .noHistory), (["{}"], .noHistory), (["not JSON"], .noHistory), ([head(9)], .newer(version: 9)),
         ([head(1), #"{"type":"span","at":1}"#], .badLine(2)), ([head(1), "{"], .badLine(2)),
         ([head(1), #"{"type":"observation","at":1}"#], .badLine(2)),
@@ -194,7 +194,10 @@ struct ObservationDatabaseTests {
     ]
 
     @Test(arguments: invalidImports)
-    func `lines that are not a valid history are rejected`(lines: [String], error: HistoryTransfer.ImportError) async {
+    func `lines that are not a valid history are rejected`(
+        lines: [String],
+        error: HistoryImportExport.ImportError
+    ) async {
         await #expect(throws: error) { try await site.importHistory(lines) }
     }
 }

@@ -18,7 +18,7 @@ struct ProbeStorageTests {
         return looks
     }
 
-    private func filled() async throws -> HealthDatabase {
+    private func filled() async throws -> HealthObservationDatabase {
         let file = try site.observations()
         let first = try await file.beginProbe(Self.id, at: at(0))
         try await file.extendProbe(
@@ -105,7 +105,7 @@ struct ProbeStorageTests {
         try old.close()
         let drops = "DROP TABLE probe_spans; DROP TABLE probe_looks; DROP TABLE probes; DROP TABLE labels;"
         try site.execute(drops + "DELETE FROM grdb_migrations WHERE identifier LIKE '2 %'", in: site.observationsFile)
-        let file = try #require(try HealthDatabase.openForReading(path: site.observationsFile))
+        let file = try #require(try HealthObservationDatabase.openForReading(path: site.observationsFile))
         #expect(try await file.probes(in: Self.window).isEmpty)
         #expect(try await file.labels().isEmpty)
         try file.close()

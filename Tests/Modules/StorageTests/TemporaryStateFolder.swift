@@ -17,7 +17,7 @@ final class TemporaryStateFolder: Sendable {
 
     func open() throws -> SQLiteJournal { try .open(path: file) }
     func read() throws -> SQLiteJournal { try .openForReading(path: file) }
-    func observations() throws -> HealthDatabase { try .open(path: observationsFile) }
+    func observations() throws -> HealthObservationDatabase { try .open(path: observationsFile) }
 
     /// Returns the journal after starting the example run and recording these events.
     func begun(_ events: [RunEvent] = []) async throws -> SQLiteJournal {
@@ -43,14 +43,17 @@ final class TemporaryStateFolder: Sendable {
     }
 
     @discardableResult
-    func importHistory(_ lines: [String]) async throws -> HistoryTransfer.Counts {
-        try await HistoryTransfer.import(lines, journal: open(), observations: observations())
+    func importHistory(_ lines: [String]) async throws -> HistoryImportExport.Counts {
+        try await HistoryImportExport.import(lines, journal: open(), observations: observations())
     }
 }
 
-func export(_ journal: SQLiteJournal?, _ seen: HealthDatabase?) async throws -> ([String], HistoryTransfer.Counts) {
+func export(
+    _ journal: SQLiteJournal?,
+    _ seen: HealthObservationDatabase?
+) async throws -> ([String], HistoryImportExport.Counts) {
     let lines = Mutex<[String]>([])
-    let counts = try await HistoryTransfer.export(journal: journal, observations: seen) { line in
+    let counts = try await HistoryImportExport.export(journal: journal, observations: seen) { line in
         lines.withLock { $0.append(line) }
     }
     return (lines.withLock { $0 }, counts)

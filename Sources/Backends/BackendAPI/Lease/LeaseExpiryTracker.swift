@@ -18,7 +18,7 @@ final class LeaseExpiryTracker: Sendable {
     }
 
     private struct ObservedRenewal {
-        var lock: ClusterLock
+        var lock: ClusterRunLock
         var since: Instant
         /// True if the holder has renewed the Lease since this process first read the Lease.
         var isAlive: Bool
@@ -41,7 +41,7 @@ final class LeaseExpiryTracker: Sendable {
     ///   - shared: the time on a clock that all clients of the Lease share, if there is such a clock.
     ///   - now: the time on the local clock.
     func verdict(
-        on lock: ClusterLock?,
+        on lock: ClusterRunLock?,
         for holder: String,
         at shared: Instant,
         now: Instant
@@ -63,8 +63,8 @@ final class LeaseExpiryTracker: Sendable {
     }
 }
 
-extension ClusterLock {
-    fileprivate func isSameRenewal(as other: ClusterLock) -> Bool {
+extension ClusterRunLock {
+    fileprivate func isSameRenewal(as other: ClusterRunLock) -> Bool {
         holder == other.holder && acquired == other.acquired && renewed == other.renewed
     }
 }

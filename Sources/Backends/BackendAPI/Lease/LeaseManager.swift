@@ -6,7 +6,7 @@ package final class LeaseManager: Sendable {
     package let fence: LeaseWriteGuard
     private let time: any WallClock
     private let expiryTracker = LeaseExpiryTracker()
-    private let renewal = LeaseRenewal()
+    private let renewal = SharedLeaseRenewal()
 
     /// Creates the manager of the cluster's Lease for one client.
     ///
@@ -67,7 +67,7 @@ package final class LeaseManager: Sendable {
         return .held
     }
 
-    fileprivate func lock(in store: some LeaseStore) async throws -> ClusterLock? {
+    fileprivate func lock(in store: some LeaseStore) async throws -> ClusterRunLock? {
         try await store.retrying { try await store.read().terms?.lock(at: store.sharedTime ?? time.now) }
     }
 
@@ -111,7 +111,7 @@ package final class LeaseManager: Sendable {
 
 /// Lets all writes that wait for an expired Lease share one renewal of the Lease. Concurrent renewals would conflict
 /// with each other.
-private actor LeaseRenewal {
+private actor SharedLeaseRenewal {
     private var running: Task<LeaseAcquisitionResult, any Error>?
 
     func once(
@@ -142,7 +142,7 @@ extension LeaseCapableBackend {
         _ = try await breakLock(of: holder)
     }
 
-    package func lock() async throws -> ClusterLock? { try await lease.lock(in: leaseStore) }
+    package func lock() async throws -> ClusterRunLock? { try await lease.lock(in: leaseStore) }
 
     package func breakLock(of holder: String) async throws -> String? {
         try await lease.clear(of: holder, in: leaseStore)

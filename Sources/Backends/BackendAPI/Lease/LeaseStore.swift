@@ -23,10 +23,10 @@ package struct LeaseRecord: Hashable, Sendable {
         self.init(holder: holder, acquired: acquired, renewed: now, duration: max(duration, .seconds(1)))
     }
 
-    /// Converts the Lease record to a `ClusterLock`. Nil if the Lease is free.
-    func lock(at now: Instant) -> ClusterLock? {
+    /// Converts the Lease record to a `ClusterRunLock`. Nil if the Lease is free.
+    func lock(at now: Instant) -> ClusterRunLock? {
         if holder.isEmpty { return nil }
-        return ClusterLock(holder: holder, acquired: acquired, renewed: renewed, duration: duration, at: now)
+        return ClusterRunLock(holder: holder, acquired: acquired, renewed: renewed, duration: duration, at: now)
     }
 }
 

@@ -91,13 +91,13 @@ extension ComposeCluster {
         for link in clients { await release(link, holder) }
     }
 
-    package func lock() async throws -> ClusterLock? {
+    package func lock() async throws -> ClusterRunLock? {
         for link in clients {
             guard let labels = await tryOrLog({ try await link.read("/volumes/\(Self.name)")["Labels"].labels }),
                 let holder = labels[Self.holderLabel]
             else { continue }
             let since = labels[Self.sinceLabel].flatMap { Instant(text: $0) }
-            return ClusterLock(holder: holder, acquired: since, renewed: nil, expires: nil, isExpired: false)
+            return ClusterRunLock(holder: holder, acquired: since, renewed: nil, expires: nil, isExpired: false)
         }
         return nil
     }

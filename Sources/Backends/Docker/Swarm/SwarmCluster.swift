@@ -47,7 +47,7 @@ package final class SwarmCluster: Sendable {
             // Retry only briefly. On the first connection, a wrong manager name is a more likely cause of failure than
             // a leader election.
             _ = try await api.exchange(.GET, "/swarm", timeout: .seconds(5))
-            return SwarmCluster(api, engines: hosts.map(LazyContainerStopper.init(route:)), time: time)
+            return SwarmCluster(api, engines: hosts.map(LazilyConnectingContainerStopper.init(route:)), time: time)
         } catch {
             await api.close()
             throw error

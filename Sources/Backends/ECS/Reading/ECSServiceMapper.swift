@@ -128,7 +128,7 @@ extension Pod {
         let isChecked = definition?.hasHealthCheck ?? false
         var extended: [String: Int64] = [:]
         if let gpus = definition?.gpus, gpus > 0 { extended["GPU"] = gpus }
-        if definition?.hasOwnInterface == true { extended[NetworkInterfaceLimits.resource] = 1 }
+        if definition?.hasOwnInterface == true { extended[ENILimitsPerHost.resource] = 1 }
         self.init(
             id: PodID(namespace: namespace, name: "\(name).\(task.id.prefix(8))"),
             uid: task.taskArn,

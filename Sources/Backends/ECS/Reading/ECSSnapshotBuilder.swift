@@ -67,7 +67,7 @@ struct ECSSnapshotBuilder {
         labels[Self.zoneLabel] = host.attribute("ecs.availability-zone")
         var extended: [String: Int64] = [:]
         if host.count("GPU") > 0 { extended["GPU"] = host.count("GPU") }
-        if !state.interfacesSeen.isEmpty { extended[NetworkInterfaceLimits.resource] = interfaces.limit(of: host) }
+        if !state.interfacesSeen.isEmpty { extended[ENILimitsPerHost.resource] = interfaces.limit(of: host) }
         var node = Node(
             name: host.name,
             uid: host.containerInstanceArn,
@@ -84,7 +84,7 @@ struct ECSSnapshotBuilder {
             ),
             address: host.attribute(ContainerInstance.addressAttribute)
         )
-        node.limits = [NetworkInterfaceLimits.resource]
+        node.limits = [ENILimitsPerHost.resource]
         node.containerRuntime =
             host.versionInfo?.dockerVersion.map { $0.replacing("DockerVersion: ", with: "docker://") } ?? ""
         if let provider = host.capacityProviderName, state.managedProviders.contains(provider) {
@@ -96,7 +96,7 @@ struct ECSSnapshotBuilder {
         return node
     }
 
-    private var interfaces: NetworkInterfaceLimits { NetworkInterfaceLimits(seen: state.interfacesSeen) }
+    private var interfaces: ENILimitsPerHost { ENILimitsPerHost(seen: state.interfacesSeen) }
 
     private func isOnFargate(_ service: ECSService) -> Bool {
         if service.launchType == "FARGATE" { return true }
@@ -152,7 +152,7 @@ struct ECSSnapshotBuilder {
         if state.interfacesSeen.isEmpty { return [] }
         let unknown = state.instances.filter(interfaces.isUnknown)
         return Dictionary(
-            unknown.map { (NetworkInterfaceLimits.kind(of: $0), $0) },
+            unknown.map { (ENILimitsPerHost.kind(of: $0), $0) },
             uniquingKeysWith: { first, _ in first }
         )
         .map { kind, host in

@@ -16,7 +16,7 @@ extension KubernetesClient: ClusterBackend {
     package var store: (any RunStateStore)? { self }
     package var nodeReplacement: (any NodeReplacementAPI)? { self }
     package var poweredOffNodes: (any PoweredOffNodeAPI)? { self }
-    package var images: (any WorkloadImageSource)? { self }
+    package var images: (any WorkloadImageLookup)? { self }
     package var health: (any ClusterHealthSource)? { self }
     package var snapshots: (any SnapshotSource)? { self }
 }

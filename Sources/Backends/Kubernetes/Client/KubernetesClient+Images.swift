@@ -2,7 +2,7 @@ package import BackendAPI
 package import ClusterModel
 
 /// Reads the images that a node must pull before it can start a pod of a workload.
-extension KubernetesClient: WorkloadImageSource {
+extension KubernetesClient: WorkloadImageLookup {
     package func images(of workload: WorkloadID) async throws -> PodImages? {
         try await retryPolicy.run {
             try await self.read(workload) { cursor in

@@ -6,7 +6,7 @@ import Synchronization
 
 /// The result of listing all kinds of objects: a snapshot of the cluster, and the state that the watches need to start
 /// from this snapshot.
-struct ClusterListResult: Sendable {
+struct AllKindsListResult: Sendable {
     var cluster: Cluster
     var eventMapper: WatchEventMapper
     /// For each kind that can be watched: the `resourceVersion` of its list, from which the watch starts.
@@ -14,7 +14,7 @@ struct ClusterListResult: Sendable {
 }
 
 /// All objects of one kind, from all pages of its list.
-struct ObjectListResult: Sendable {
+struct SingleKindListResult: Sendable {
     var collector = KubernetesObjectCollector()
     /// The list's `resourceVersion`. Nil if the kind cannot be listed.
     var version: String?
@@ -25,12 +25,12 @@ extension KubernetesClient {
         try await listEverything().cluster
     }
 
-    func listEverything() async throws -> ClusterListResult {
+    func listEverything() async throws -> AllKindsListResult {
         let (all, versions) = try await collectAllKinds()
         let eventMapper = WatchEventMapper(all, fence: lease.fence)
         let cluster = all.cluster()
         startFirstDeployments.withLock { $0 = Set(cluster.pods.lazy.filter(\.startsFirst).compactMap(\.workload)) }
-        return ClusterListResult(cluster: cluster, eventMapper: eventMapper, versions: versions)
+        return AllKindsListResult(cluster: cluster, eventMapper: eventMapper, versions: versions)
     }
 
     /// Lists all kinds concurrently, so that one page is parsed while others are in transit.
@@ -38,7 +38,7 @@ extension KubernetesClient {
         keepsObjects: Bool = false
     ) async throws -> (KubernetesObjectCollector, [WatchedResourceKind: String]) {
         let kinds = WatchedResourceKind.all(policyVersion: policyVersion) + (try await deviceKinds())
-        return try await withThrowingTaskGroup(of: (WatchedResourceKind, ObjectListResult).self) { group in
+        return try await withThrowingTaskGroup(of: (WatchedResourceKind, SingleKindListResult).self) { group in
             for kind in kinds {
                 group.addTask { (kind, try await self.list(kind, self.retryPolicy, keepsObjects: keepsObjects)) }
             }
@@ -62,7 +62,7 @@ extension KubernetesClient {
         _ kind: WatchedResourceKind,
         _ retryPolicy: RetryPolicy,
         keepsObjects: Bool = false
-    ) async throws -> ObjectListResult {
+    ) async throws -> SingleKindListResult {
         for attempt in 1...3 {
             if let listing = try await listOnce(kind, retryPolicy, keepsObjects) { return listing }
             DebugLog.retry("list", attempt: attempt, reason: "the continue token expired", ["kind": kind.plural])
@@ -78,14 +78,14 @@ extension KubernetesClient {
         _ kind: WatchedResourceKind,
         _ retryPolicy: RetryPolicy,
         _ keepsObjects: Bool
-    ) async throws -> ObjectListResult? {
-        var listed = ObjectListResult(collector: KubernetesObjectCollector(keepsObjects: keepsObjects))
+    ) async throws -> SingleKindListResult? {
+        var listed = SingleKindListResult(collector: KubernetesObjectCollector(keepsObjects: keepsObjects))
         var token: String? = ""
         while let next = token {
             switch try await page(of: kind, continuing: next, retryPolicy, keepsObjects) {
             case .expired: return nil
             case .unavailable(let note):
-                var empty = ObjectListResult()
+                var empty = SingleKindListResult()
                 if try await isWorthReporting(note, about: kind) { empty.collector.notes.insert(note) }
                 return empty
             case .page(let collector, let version, let next):

@@ -3,13 +3,13 @@ import Support
 
 /// Stores the records of the command `evenkeel maintain`. Each record is one key in the ConfigMap
 /// `kube-system/evenkeel-maintenance`.
-extension KubernetesClient: MaintenanceRecordStore {
+extension KubernetesClient: MaintainCommandStateStore {
     private static let recordsName = "evenkeel-maintenance"
     /// The maximum number of attempts after write conflicts. The records for maintenance windows and for dead nodes
     /// share one ConfigMap, and may be written at the same time.
     private static let maxConflicts = 5
 
-    package var maintenanceRecords: (any MaintenanceRecordStore)? { self }
+    package var maintenanceRecords: (any MaintainCommandStateStore)? { self }
 
     package func maintenanceRecord(named name: String) async throws -> String? {
         try await retryPolicy.run { try await self.storedConfigMap(Self.recordsName)?.data[name] }

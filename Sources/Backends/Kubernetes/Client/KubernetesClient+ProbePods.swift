@@ -22,7 +22,7 @@ extension KubernetesClient: ProbePodAPI {
 
     package func status(ofProbePod pod: PodID, explain: Bool) async throws -> ProbePodStatus {
         let request = APITransport.Request(path: Self.path(of: pod), purpose: "get pods in namespace \(pod.namespace)")
-        let state = try await retryPolicy.run { try await self.getIfExists(request) { try ProbePodState(json: &$0) } }
+        let state = try await retryPolicy.run { try await self.getIfExists(request) { try ParsedProbePod(json: &$0) } }
         guard let state else { return .removed(reason: "the probe pod \(pod) was deleted") }
         guard explain, case .waiting(let reason) = state.status else { return state.status }
         do {

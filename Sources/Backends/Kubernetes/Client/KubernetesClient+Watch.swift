@@ -23,7 +23,8 @@ extension KubernetesClient {
     ///
     /// A 401 or 403 is retried too, because a restarted server may deny all requests for some seconds. If the denial
     /// persists, the error is thrown.
-    private func listAgain(after end: WatchEndReason, interrupted: (String) -> Void) async throws -> ClusterListResult {
+    private func listAgain(after end: WatchEndReason, interrupted: (String) -> Void) async throws -> AllKindsListResult
+    {
         var isReported = false
         func reportInterruptionOnce(_ reason: String) {
             if !isReported { interrupted(reason) }
@@ -59,7 +60,7 @@ extension KubernetesClient {
 
     /// Watches all kinds until one watch ends and cannot be resumed.
     private func watchAll(
-        _ listing: ClusterListResult,
+        _ listing: AllKindsListResult,
         _ emit: @escaping @Sendable (ClusterWatchEvent) -> Void
     ) async throws -> WatchEndReason {
         let eventMapper = listing.eventMapper

@@ -6,18 +6,18 @@ import Synchronization
 /// volumes.
 final class WatchEventMapper: Sendable {
     /// A pod as it was parsed, without the fields that are derived from its controller.
-    typealias ParsedPod = (pod: Pod, make: OriginalPodSpec)
+    typealias ParsedPod = (pod: Pod, make: PodSpecAtCreation)
 
     struct KnownObjects {
-        var owners: ControllerIndex
+        var owners: WorkloadControllerIndex
         /// The ReplicaSets of each Argo Rollout or similar custom controller. Evenkeel does not read the custom object
         /// itself. It computes the workload's state from these ReplicaSets.
         var partsOfRollouts: [WorkloadID: [WorkloadID: Workload]]
-        var storage: StorageObjects
+        var storage: PersistentVolumeIndex
         var devices: DRAObjectIndex
-        let images: NeverPulledImages
+        let images: ImagesWithPullPolicyNever
         /// The counts of Dynamic Resource Allocation (DRA) devices that the watch last reported.
-        var deviceCounts: DeviceInventory
+        var deviceCounts: DRADeviceInventory
         var nodesWithVolumeLimits: Set<String>
         var leaders: [String: String]
         /// The pods, by namespace and then by name.

@@ -43,7 +43,7 @@ final class JSONParseCache {
 
     /// Parses a pod of a list. If it has the same template as the previous pod, only its name, node and times are
     /// parsed.
-    func pod(_ cursor: inout JSONCursor) throws -> (Pod, OriginalPodSpec) {
+    func pod(_ cursor: inout JSONCursor) throws -> (Pod, PodSpecAtCreation) {
         if let equivalent = try previousPod?.equivalentPod(at: &cursor, self) { return equivalent }
         currentPod = PodParseCache(cursor)
         defer { currentPod = nil }
@@ -57,11 +57,11 @@ final class JSONParseCache {
         }
         let hasFolders = pod.hasEmptyDir || reading.security.hasHostPath
         if hasFolders, pod.drainBehavior != .stays {
-            let folders = LocalDataVolumes(ofPodAt: start)
+            let folders = NodeLocalDataVolumes(ofPodAt: start)
             pod.hasEmptyDir = folders.hasEmptyDir
             if let folder = folders.hostFolder { pod.hostFolder = folder }
         }
-        let make = OriginalPodSpec(pod, reading, self)
+        let make = PodSpecAtCreation(pod, reading, self)
         // To save time, the next pod may be parsed as a copy of this pod. Three kinds of pod cannot be copied. A pod
         // with ephemeral volumes has claim names that depend on the pod's name. For a static pod, the container
         // commands must be read. A pod with `hostPath` or `emptyDir` volumes is copied only if a controller created it

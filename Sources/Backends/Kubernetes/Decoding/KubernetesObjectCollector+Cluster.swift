@@ -41,7 +41,7 @@ extension KubernetesObjectCollector {
         cluster.autoscalers = all.autoscalers
         cluster.dependents = all.dependents.filter { host, _ in cluster.nodes.contains { $0.names.contains(host) } }
         cluster.serviceGroups = WorkloadGroupFinder.find(behind: all.services, in: cluster)
-        OperatorWorkloadGroups.join(in: &cluster)
+        OperatorManagedWorkloadGroups.join(in: &cluster)
         cluster.daemonSetsWithService = ServiceIndex(all.services).daemonSets(in: cluster)
         let open = all.externalServices
         cluster.exposedDaemonSets = ServiceIndex(all.services.filter { open.contains($0.key) }).daemonSets(in: cluster)
@@ -51,7 +51,7 @@ extension KubernetesObjectCollector {
 
     var sortedQuotas: [PodResourceQuota] { quotas.sorted { ($0.namespace, $0.name) < ($1.namespace, $1.name) } }
 
-    var unpulledImages: NeverPulledImages { NeverPulledImages(of: pods, listed: images) }
+    var unpulledImages: ImagesWithPullPolicyNever { ImagesWithPullPolicyNever(of: pods, listed: images) }
 
     private mutating func findMissingImages() {
         let unpulled = unpulledImages
@@ -75,14 +75,14 @@ extension KubernetesObjectCollector {
 
     /// The index of all workload controllers, with `resizesPods` filled in. The kubelet versions decide whether pods
     /// can be resized in place.
-    var ownersWithNodeFeatures: ControllerIndex {
+    var ownersWithNodeFeatures: WorkloadControllerIndex {
         var owners = owners
         let versions = nodes.compactMap(\.kubeletVersion)
         owners.resizesPods = versions.isEmpty || versions.contains { $0 >= Version(major: 1, minor: 33) }
         return owners
     }
 
-    private mutating func resolvePodOwners(_ owners: ControllerIndex) {
+    private mutating func resolvePodOwners(_ owners: WorkloadControllerIndex) {
         let changesNextPods = owners.changesReplacements
         // Consecutive pods in the list often have the same template. `first` is the first pod of the current group of
         // such pods, as it was parsed. The following pods are compared with it.

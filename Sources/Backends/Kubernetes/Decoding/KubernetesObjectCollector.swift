@@ -15,10 +15,10 @@ struct KubernetesObjectCollector: Sendable {
     var pods: [Pod] = []
     /// For each collected pod, at the same index: the data with which the pod was created, such as its containers. The
     /// indices no longer match after the pods are sorted.
-    var podOrigins: [OriginalPodSpec] = []
-    var owners = ControllerIndex()
+    var podOrigins: [PodSpecAtCreation] = []
+    var owners = WorkloadControllerIndex()
     var budgets: [DisruptionBudget] = []
-    var storage = StorageObjects()
+    var storage = PersistentVolumeIndex()
     /// The maximum number of attached volumes, by node and CSI driver.
     var volumeLimits: [String: [String: Int]] = [:]
     var devices = DRAObjectIndex()
@@ -61,12 +61,12 @@ struct KubernetesObjectCollector: Sendable {
     /// The time when the snapshot's names were anonymized.
     var namesReplacedAt: Instant?
     /// The objects to write to a snapshot. Nil if no snapshot is being taken.
-    var keptObjects: SnapshotObjects?
+    var keptObjects: SnapshotObjectsJSON?
     private var recent: (type: KubernetesObjectType, isKnown: Bool, hasAuthor: Bool, hasAddresses: Bool) =
         (KubernetesObjectType(), false, false, false)
 
     /// - Parameter keepsObjects: true to keep the objects for a snapshot.
-    init(keepsObjects: Bool = false) { keptObjects = keepsObjects ? SnapshotObjects() : nil }
+    init(keepsObjects: Bool = false) { keptObjects = keepsObjects ? SnapshotObjectsJSON() : nil }
 
     /// Reads one object, and skips it if its kind is not needed.
     mutating func read(_ type: KubernetesObjectType, _ cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
@@ -125,7 +125,7 @@ struct KubernetesObjectCollector: Sendable {
             }
         }
         if written.apiVersion.isEmpty { return nil }
-        let api = APIVersion(written.apiVersion, written.kind)
+        let api = GroupVersionKind(written.apiVersion, written.kind)
         if ReleaseChangeTable.kubernetes.removal(of: api) != nil {
             let qualifiedName = head.namespace.isEmpty ? head.name : "\(head.namespace)/\(head.name)"
             evidence.writtenAPIs[api, default: []].insert("\(written.kind) \(qualifiedName)")

@@ -24,8 +24,8 @@ struct DRADeviceCounter {
     /// Counts the Dynamic Resource Allocation devices that the nodes offer and the pods claim.
     ///
     /// - Parameter requested: the extended resources that pods request.
-    static func devices(_ objects: DRAObjectIndex, requested: Set<String> = []) -> DeviceInventory {
-        if objects.isEmpty { return DeviceInventory() }
+    static func devices(_ objects: DRAObjectIndex, requested: Set<String> = []) -> DRADeviceInventory {
+        if objects.isEmpty { return DRADeviceInventory() }
         var count = DRADeviceCounter(objects, requested)
         return count.count()
     }
@@ -50,7 +50,7 @@ struct DRADeviceCounter {
         }
     }
 
-    private mutating func count() -> DeviceInventory {
+    private mutating func count() -> DRADeviceInventory {
         for (name, deviceClass) in objects.classes.sorted(by: { $0.key < $1.key }) {
             // Pods can request a device of a DeviceClass by two extended resource names. One is in the class's spec;
             // the other is implicit: `ResourceDeviceClassPrefix` plus the class name.
@@ -122,7 +122,7 @@ struct DRADeviceCounter {
 }
 
 extension DRADeviceCounter {
-    private func result() -> DeviceInventory {
+    private func result() -> DRADeviceInventory {
         let filters = filterIndices.sorted { $0.value < $1.value }.map(\.key)
         var overlapping = filters.indices.map { Set([$0]) }
         var offers: [String: [String: Int64]] = [:]
@@ -141,7 +141,7 @@ extension DRADeviceCounter {
             }
             return claims
         }
-        return DeviceInventory(
+        return DRADeviceInventory(
             capacity: offers,
             claims: claims,
             uncounted: uncounted,

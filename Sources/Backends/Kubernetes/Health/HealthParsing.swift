@@ -1,7 +1,7 @@
 import BackendAPI
 import ClusterModel
 
-extension HealthCheck {
+extension HealthCheckOutcome {
     /// Parses a line of `/readyz?verbose`, for example `[+]ping ok` or `[-]etcd failed: reason withheld`.
     init?(line: some StringProtocol) {
         guard line.hasPrefix("[+]") || line.hasPrefix("[-]") else { return nil }

@@ -126,7 +126,7 @@ extension KubernetesClient: ClusterHealthSource {
                 throw APIStatus(answer).failure(request, at: transport.server).error
             }
             let lines = String(decoding: answer.bytes, as: UTF8.self).split(separator: "\n")
-            for check in lines.compactMap({ HealthCheck(line: $0) }) {
+            for check in lines.compactMap({ HealthCheckOutcome(line: $0) }) {
                 if let index = report.checks.firstIndex(where: { $0.name == check.name }) {
                     report.checks[index].isPassed = report.checks[index].isPassed && check.isPassed
                 } else {
@@ -168,7 +168,7 @@ extension KubernetesClient: ClusterHealthSource {
 
     private func nodeConditions() async throws -> [NodeCondition] {
         try await pages(of: "/api/v1/nodes", "list nodes") { cursor in
-            let object = try ObjectHealthStatus(json: &cursor)
+            let object = try NodeOrPodStatus(json: &cursor)
             return object.conditions.filter { condition in
                 condition.type == "Ready" ? condition.status != "True" : condition.status == "True"
             }
@@ -178,7 +178,7 @@ extension KubernetesClient: ClusterHealthSource {
 
     private func podProblems() async throws -> [PodProblem] {
         try await pages(of: "/api/v1/pods", "list pods") {
-            try ObjectHealthStatus(json: &$0).problem.map { [$0] } ?? []
+            try NodeOrPodStatus(json: &$0).problem.map { [$0] } ?? []
         }
     }
 

@@ -89,7 +89,7 @@ package enum SnapshotReader {
                 let data = try content(of: standardInput, file)
                 try data.withUnsafeBytes { try read($0, file, into: &collector) }
             } else {
-                try MappedFile.withBytes(of: path) { try read($0, file, pages: $1, into: &collector) }
+                try MemoryMappedFile.withBytes(of: path) { try read($0, file, pages: $1, into: &collector) }
             }
         }
     }

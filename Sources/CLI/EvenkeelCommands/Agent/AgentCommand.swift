@@ -63,7 +63,7 @@ struct AgentCommand: AsyncParsableCommand {
 
     /// Does the agent's work once. First checks for dead nodes (nodes whose machine has failed), and then for new
     /// orders (signed remote instructions). A failure of the first check does not prevent the second.
-    private func checkOnce(_ agent: SiteAgent, _ machines: DeadMachineMonitor) async throws {
+    private func checkOnce(_ agent: RemoteSiteAgent, _ machines: DeadMachineMonitor) async throws {
         var failure = agent.cluster.connectionError
         do { if failure == nil { try await machines.check(once: true) } } catch {
             try Task.checkCancellation()
@@ -75,7 +75,7 @@ struct AgentCommand: AsyncParsableCommand {
 
     /// Polls forever for new orders (signed remote instructions). After a network error or an unreachable cluster, logs
     /// the error and tries again.
-    private func poll(every interval: Duration, _ first: SiteAgent) async throws {
+    private func poll(every interval: Duration, _ first: RemoteSiteAgent) async throws {
         var agent = first
         while true {
             do {
@@ -104,7 +104,7 @@ struct AgentCommand: AsyncParsableCommand {
     /// Creates the agent, which fetches and carries out orders (signed remote instructions) for this cluster.
     ///
     /// - Parameter known: the cluster's details from this process's last successful connection.
-    private func agent(_ settings: Settings, known: AgentClusterInfo? = nil) async throws -> SiteAgent {
+    private func agent(_ settings: Settings, known: AgentClusterInfo? = nil) async throws -> RemoteSiteAgent {
         let orders = settings.orders
         guard let from = orders.source, orders.signers != nil else {
             throw CommandError(
@@ -114,12 +114,12 @@ struct AgentCommand: AsyncParsableCommand {
         }
         let cluster = try await cluster(settings, known: known)
         let name = ClusterIdentity(cluster.name, identity: cluster.identity)
-        return SiteAgent(
+        return RemoteSiteAgent(
             orders,
             from: from,
             cluster: cluster,
             program: try service.program(on: name, at: clusterOptions, arguments: arguments),
-            maintenance: LiveMaintenanceContext(
+            maintenance: RealScheduledMaintenanceContext(
                 clusterOptions,
                 settings,
                 cluster: name,

@@ -99,7 +99,7 @@ struct ShellCommandLoadBalancer: LoadBalancer {
 
     private func failure(of script: String, _ host: String, on machine: NodeSSHTarget?) async throws -> String? {
         guard let machine, let shell else {
-            return try await LocalCommand.failure(of: script, variables: ["HOST": host], timeout: Self.timeout)
+            return try await ShellCommandRunner.failure(of: script, variables: ["HOST": host], timeout: Self.timeout)
         }
         let command = "HOST=\(ShellCommandText.quoted(host)) sh -c \(ShellCommandText.quoted(script))"
         let result = try await shell.run(command, purpose: "load balancer command", on: machine, timeout: Self.timeout)

@@ -44,7 +44,7 @@ final class DockerOverSSHRoute: DockerConnectionRoute {
 }
 
 private struct DockerOverSSHConnection: DockerConnection {
-    let forwarding: SSHCommandForwarding
+    let forwarding: RemoteCommandSocket
     let shell: SSHNodeShell
     let target: NodeSSHTarget
 

@@ -36,7 +36,7 @@ extension ClusterOptions {
             isProfileExplicit: ecs.profile != nil,
             transport: transport,
             time: MonotonicWallClock()
-        ) { try await LocalCommand.output(of: $0) }
+        ) { try await ShellCommandRunner.output(of: $0) }
         let api = ECSAPI(
             endpoint: endpoint,
             region: region,

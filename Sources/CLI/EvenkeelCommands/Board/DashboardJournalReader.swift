@@ -26,7 +26,7 @@ actor DashboardJournalReader {
         var history: RunHistory
         var journalPosition = JournalPosition()
         var bars: NodeGanttBars
-        var health: [RunHealthSample.MonitoredObject: RunHealthSample] = [:]
+        var health: [RunHealthSample.WorkloadOrPDB: RunHealthSample] = [:]
         var log: [DashboardState.LogLine] = []
         var lines = 0
         var refusals = EvictionErrorDeduplicator()
@@ -67,7 +67,7 @@ actor DashboardJournalReader {
         if followedRun?.history.record.id != record.id { followedRun = try Self.begin(record) }
     }
 
-    private static func begin(_ record: RunRecord) throws -> DisplayedRun {
+    private static func begin(_ record: RunMetadata) throws -> DisplayedRun {
         let plan = try LoadedPlan(of: record).plan
         return DisplayedRun(history: RunHistory(record, plan), bars: NodeGanttBars(of: plan))
     }
@@ -216,7 +216,7 @@ actor DashboardJournalReader {
     }
 
     private static func workloads(
-        _ health: [RunHealthSample.MonitoredObject: RunHealthSample]
+        _ health: [RunHealthSample.WorkloadOrPDB: RunHealthSample]
     ) -> [DashboardState.Workload] {
         var keep: [WorkloadID: Int] = [:]
         for case (.budget, let sample) in health {

@@ -14,7 +14,7 @@ struct DashboardRequestHandler: Sendable {
     /// Returns the run's HTML report. Nil until the run has ended.
     private let report: @Sendable () async throws -> String?
     private let time: any WallClock
-    private let openStreams = EventStreamTracker()
+    private let openStreams = ServerSentEventStreamTracker()
     /// A secret that is part of the URL. It protects the dashboard, because other users of the same computer can reach
     /// the port too.
     private let secret: String
@@ -113,7 +113,7 @@ struct DashboardRequestHandler: Sendable {
 }
 
 /// Counts the open event streams, and signals them to end.
-private final class EventStreamTracker: Sendable {
+private final class ServerSentEventStreamTracker: Sendable {
     private let state = Mutex((count: 0, areLeaving: false))
 
     var count: Int { state.withLock(\.count) }

@@ -29,7 +29,7 @@ extension ClusterDiagnosis {
         guard system == "Kubernetes", let server = cluster.currentVersion, server.major == 1 else { return }
         let servers = cluster.controlPlane.servers.keys.sorted()
         let check = ReleaseCompatibilityCheck(cluster, servers: Set(servers))
-        let addOns = AddOnCheck(cluster, isManaged: servers.isEmpty)
+        let addOns = AddOnCompatibilityCheck(cluster, isManaged: servers.isEmpty)
         let isAllRead =
             report.skippedChecks.isEmpty && cluster.missedChecks.isEmpty && cluster.upgradeCheckData.unreadParts.isEmpty
             && cluster.upgradeCheckData.unreadNodes.isEmpty
@@ -95,7 +95,7 @@ extension ClusterDiagnosis {
         _ check: ReleaseCompatibilityCheck,
         minor: Int,
         isObstacle: Bool
-    ) -> Entry {
+    ) -> Problem {
         let fact = concernsOfFact[0].concern.change
         let concerns =
             fact.affectsAllEtcdMembers
@@ -107,7 +107,7 @@ extension ClusterDiagnosis {
             message +=
                 "; `plan upgrade` needs the fix, or a waiver of \(Finding.Rule(fact).rawValue) for \(fact.subject)"
         }
-        return Entry(
+        return Problem(
             check: "next-release",
             severity: isObstacle ? .broken : .warning,
             subject: "1.\(minor)",

@@ -6,7 +6,7 @@ import Planning
 struct ClusterDiagnosis: Encodable {
     typealias Severity = HealthProblem.Severity
 
-    struct Entry: Encodable, Hashable {
+    struct Problem: Encodable, Hashable {
         var check: String
         var severity: Severity
         var subject: String
@@ -26,7 +26,7 @@ struct ClusterDiagnosis: Encodable {
     var notes: [String] = []
     /// The readiness for the next Kubernetes releases. Empty for other orchestrators.
     var nextReleases: [UpgradeReadiness] = []
-    private(set) var findings: [Entry] = []
+    private(set) var findings: [Problem] = []
     /// The orchestrator's wording, such as "pod" or "task".
     private let terms: OrchestratorWording
 
@@ -86,10 +86,10 @@ struct ClusterDiagnosis: Encodable {
         _ message: String,
         _ fix: String
     ) {
-        findings.append(Entry(check: check, severity: severity, subject: subject, message: message, fix: fix))
+        findings.append(Problem(check: check, severity: severity, subject: subject, message: message, fix: fix))
     }
 
-    mutating func add(_ missed: SkippedUpgradeCheck) {
+    mutating func add(_ missed: UpgradeCheckWithoutData) {
         add("not-looked-at", .warning, "", "\(missed.message)", "\(missed.fix)")
     }
 

@@ -28,7 +28,7 @@ struct MachineHealthReport: Sendable {
             let facts = try await shell.facts(of: target, timeout: runner.timeout)
             let files = try await shell.componentFiles(of: target, timeout: runner.timeout)
             guard etcdNodes.contains(target.node) else { return (facts, files, EtcdQueryResult.none) }
-            return (facts, files, try await EtcdGateway.query(target, over: shell, timeout: runner.timeout))
+            return (facts, files, try await EtcdGatewayClient.query(target, over: shell, timeout: runner.timeout))
         }
         try Task.checkCancellation()
         for (target, outcome) in answers {

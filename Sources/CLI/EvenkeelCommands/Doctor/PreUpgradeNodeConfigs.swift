@@ -27,15 +27,19 @@ struct PreUpgradeNodeConfigs: Sendable {
 
     mutating func add(_ files: ComponentConfigFiles, of node: String) {
         var arguments = files.kubelet.flatMap { line in
-            ComponentArgument.parse(line.arguments, of: "kubelet", on: node, source: line.file)
+            KubernetesComponentSetting.parse(line.arguments, of: "kubelet", on: node, source: line.file)
         }
         if let version = files.cgroupVersion {
-            let name = ComponentArgument.cgroupVersion
-            arguments.append(ComponentArgument(component: "kubelet", name: name, value: "\(version)", node: node))
+            let name = KubernetesComponentSetting.cgroupVersion
+            arguments.append(
+                KubernetesComponentSetting(component: "kubelet", name: name, value: "\(version)", node: node)
+            )
         }
         if files.subordinateIDsReachMax {
             let source = "/etc/subuid or /etc/subgid"
-            arguments.append(ComponentArgument(component: "kubelet", name: "subuid", node: node, source: source))
+            arguments.append(
+                KubernetesComponentSetting(component: "kubelet", name: "subuid", node: node, source: source)
+            )
         }
         arguments = arguments.compactMap(\.trimmed)
         for file in files.files {

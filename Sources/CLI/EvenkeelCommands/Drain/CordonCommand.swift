@@ -86,7 +86,7 @@ struct UncordonCommand: AsyncParsableCommand {
             let settings = try clusterOptions.settings()
             try await clusterOptions.withBackend(settings) { backend in
                 let steps = tryOrLog { try SSHAccessResolver(settings, clusterOptions) }.map {
-                    RunningStepCheck($0, become: settings.ssh.become, sudoPassword: nil)
+                    PlaybookStillRunningCheck($0, become: settings.ssh.become, sudoPassword: nil)
                 }
                 let manualCordon = ManualCordon(backend, dryRun: change.dryRun, steps: steps)
                 let states = try await manualCordon.uncordon(nodes, of: cordonOwner)

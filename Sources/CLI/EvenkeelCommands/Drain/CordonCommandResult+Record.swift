@@ -26,7 +26,7 @@ extension CordonCommandResult {
                     findings: [],
                     bounds: MinimumPlanCost(waves: 0, rounds: 0, evictions: 0)
                 )
-                let record = try RunRecord(
+                let record = try RunMetadata(
                     drainOf: node.node,
                     plan,
                     cluster: name.name,
@@ -53,7 +53,7 @@ extension CordonCommandResult {
         do {
             let file = try StateFolder.file(state: state, cluster: await ClusterIdentity(of: backend, settings))
             let back = nodes.filter { $0.isStillCordoned != true && $0.isBusy != true }.map(\.node)
-            try await ManualDrainRecords.recordUncordon(of: back, at: MonotonicWallClock().now, beside: file)
+            try await ManualDrainHistory.recordUncordon(of: back, at: MonotonicWallClock().now, beside: file)
             guard FileManager.default.fileExists(atPath: file) else { return }
             let journal = try SQLiteJournal.open(path: file)
             guard let record = try await journal.runs().first(where: { $0.id == run }) else { return }

@@ -61,7 +61,7 @@ struct DrainCommand: AsyncParsableCommand {
 
     @OptionGroup var verbosity: VerbosityOptions
 
-    @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
+    @OptionGroup(title: "Snapshot") var snapshot: SnapshotInputOptions
 
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 

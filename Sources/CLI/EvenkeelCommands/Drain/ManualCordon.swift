@@ -7,7 +7,7 @@ import Support
 struct ManualCordon {
     private let backend: any ClusterBackend
     private let dryRun: Bool
-    private let steps: RunningStepCheck?
+    private let steps: PlaybookStillRunningCheck?
 
     /// Creates the object that cordons and uncordons nodes.
     ///
@@ -15,7 +15,7 @@ struct ManualCordon {
     ///   - dryRun: if true, nothing is changed, and the result only says what would happen.
     ///   - steps: checks, before an uncordon, whether a playbook step is still executing on the node. Nil skips this
     ///     check.
-    init(_ backend: any ClusterBackend, dryRun: Bool, steps: RunningStepCheck? = nil) {
+    init(_ backend: any ClusterBackend, dryRun: Bool, steps: PlaybookStillRunningCheck? = nil) {
         (self.backend, self.dryRun, self.steps) = (backend, dryRun, steps)
     }
 

@@ -100,7 +100,7 @@ struct ManualDeadNodeDrain: Sendable {
         let end = MonotonicWallClock().now + limit
         do {
             return try await drain.run {
-                let holder = ClusterLock.holder(for: Self.purpose)
+                let holder = ClusterRunLock.holder(for: Self.purpose)
                 if case .heldBy(let other, _) = try await backend.acquireLease(holder: holder, duration: .seconds(30)) {
                     throw CommandError("the cluster was taken over by \(other): check \(node)'s taints yourself")
                 }

@@ -38,7 +38,7 @@ struct ManualDrain: Sendable {
     private func plan(on cluster: Cluster) throws -> Plan {
         try NodeNameValidator.check(node, option: "drain", in: cluster)
         let request = PlanRequest(purpose: .replace(node: node, with: nil), awaitsUncordon: true)
-        var estimates = DurationEstimates()
+        var estimates = WaveDurationEstimates()
         estimates.drainTimeout = max(estimates.drainTimeout, timeout.seconds)
         let planner = Planner(
             cluster: cluster.uncordoning(node),
@@ -68,7 +68,7 @@ struct ManualDrain: Sendable {
         }
         let name = await ClusterIdentity(of: backend, settings)
         let journal = try SQLiteJournal.open(drains: state, of: name)
-        let record = try RunRecord(
+        let record = try RunMetadata(
             drainOf: node,
             plan,
             cluster: name.name,
@@ -83,7 +83,7 @@ struct ManualDrain: Sendable {
 
     private func execute(
         _ plan: Plan,
-        as record: RunRecord,
+        as record: RunMetadata,
         on backend: any ClusterBackend,
         in cluster: Cluster,
         _ journal: SQLiteJournal,

@@ -46,7 +46,8 @@ struct PowerOffProof: Hashable, Sendable {
             if check == nil { return "by the word of \(CurrentUser.name)" }
         }
         let command = check ?? ""
-        if let failure = try await LocalCommand.failure(of: command, variables: ["NODE": node.name], mayAsk: true) {
+        if let failure = try await ShellCommandRunner.failure(of: command, variables: ["NODE": node.name], mayAsk: true)
+        {
             throw UserError("\(node.name): is not proven off by `\(command)`: \(failure)")
         }
         try await requireNoSSHResponse(of: node, access)

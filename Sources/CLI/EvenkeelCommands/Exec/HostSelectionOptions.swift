@@ -65,7 +65,7 @@ struct HostSelectionOptions: ParsableArguments {
         _ settings: Settings,
         _ access: inout SSHAccessResolver
     ) async throws -> [NodeSSHTarget] {
-        if let hostsFile { return try HostListFile.read(hostsFile).map { access.target($0) } }
+        if let hostsFile { return try NodeInventoryFile.read(hostsFile).map { access.target($0) } }
         var wanted = LabelSelector()
         if let selector {
             guard let parsed = LabelSelector(text: selector) else {

@@ -31,11 +31,13 @@ struct HistoryExportCommand: AsyncParsableCommand {
             let file = try StateFolder.existing(state: state, cluster: clusterName)
             let journal =
                 FileManager.default.fileExists(atPath: file) ? try SQLiteJournal.openForReading(path: file) : nil
-            let observations = try HealthDatabase.openForReading(path: HealthDatabase.path(beside: file))
+            let observations = try HealthObservationDatabase.openForReading(
+                path: HealthObservationDatabase.path(beside: file)
+            )
             if journal == nil, observations == nil {
                 throw CommandError("nothing is recorded beside \(file): name another folder with --state-dir")
             }
-            let counts = try await HistoryTransfer.export(
+            let counts = try await HistoryImportExport.export(
                 journal: journal,
                 observations: observations,
                 cluster: StateFolder.identity(of: StateFolder.folder(of: file))
@@ -45,7 +47,7 @@ struct HistoryExportCommand: AsyncParsableCommand {
     }
 }
 
-extension HistoryTransfer.Counts {
+extension HistoryImportExport.Counts {
     var summaryText: String {
         "\(runs) \(runs == 1 ? "run" : "runs"), \(entries) \(entries == 1 ? "entry" : "entries"), "
             + "\(samples) \(samples == 1 ? "sample" : "samples") and "

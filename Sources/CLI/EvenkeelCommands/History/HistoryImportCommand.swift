@@ -40,10 +40,10 @@ struct HistoryImportCommand: AsyncParsableCommand {
             let text = try GzipFileDecompressor.decompressed(data)
             // Split only at LF and CRLF, because JSON strings may contain other Unicode line separators.
             let lines = String(decoding: text, as: UTF8.self).split { $0 == "\n" || $0 == "\r\n" }.lazy.map(String.init)
-            let counts = try await HistoryTransfer.import(
+            let counts = try await HistoryImportExport.import(
                 lines,
                 journal: SQLiteJournal.open(path: path),
-                observations: HealthDatabase.open(path: HealthDatabase.path(beside: path)),
+                observations: HealthObservationDatabase.open(path: HealthObservationDatabase.path(beside: path)),
                 check: { identity in
                     try StateFolder.requireIdentity(identity, of: state)
                     if let identity { cluster = identity }

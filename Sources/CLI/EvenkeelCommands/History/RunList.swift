@@ -5,7 +5,7 @@ import Rollout
 
 /// All runs and drains that are recorded on the computer that runs Evenkeel, the newest first.
 struct RunList {
-    struct Entry: Encodable, Sendable {
+    struct ListedRun: Encodable, Sendable {
         var run: String
         var cluster: String
         var startedAt: String
@@ -20,15 +20,15 @@ struct RunList {
         var title: String
     }
 
-    let entries: [Entry]
+    let entries: [ListedRun]
 
     init(_ histories: [RunHistory]) {
         entries = histories.sorted { $0.record.startedAt > $1.record.startedAt }.map(Self.entry)
     }
 
-    private static func entry(_ history: RunHistory) -> Entry {
+    private static func entry(_ history: RunHistory) -> ListedRun {
         let report = RunStatusReport(history)
-        return Entry(
+        return ListedRun(
             run: report.run,
             cluster: report.cluster,
             startedAt: report.startedAt,

@@ -60,7 +60,7 @@ struct MaintainCommand: AsyncParsableCommand {
                 )
             }
             _ = try settings.schedule(settings.maintenance, of: clusterOptions.file, from: SystemWallClock().now)
-            let server = try metricsListen.map(MetricsServer.init)
+            let server = try metricsListen.map(PrometheusMetricsEndpoint.init)
             let (tool, files) = try await tool(settings)
             if tool.hooks(for: HookSettings.Trigger.blocked.rawValue).isEmpty {
                 tool.log("no hook listens for `blocked`, so only this log and `evenkeel status` will tell of a failure")
@@ -88,7 +88,7 @@ struct MaintainCommand: AsyncParsableCommand {
             Console.printNote("evenkeel: \(error)")
             name = ClusterIdentity(clusterOptions.localClusterName(settings) ?? "cluster")
         }
-        let live = LiveMaintenanceContext(
+        let live = RealScheduledMaintenanceContext(
             clusterOptions,
             settings,
             cluster: name,

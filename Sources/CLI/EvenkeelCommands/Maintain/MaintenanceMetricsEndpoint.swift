@@ -20,14 +20,16 @@ struct MaintenanceMetricsEndpoint: Sendable {
     /// Serves requests until the task is cancelled.
     func serve(_ listener: ReadOnlyHTTPServer.Listener) async throws {
         try await ReadOnlyHTTPServer.serve(listener) { request in
-            guard request.path == "/healthz" else { return await MetricsServer.respond(to: request) { try text() } }
+            guard request.path == "/healthz" else {
+                return await PrometheusMetricsEndpoint.respond(to: request) { try text() }
+            }
             return isAlive ? .plain("200 OK", "ok\n") : .plain("503 Service Unavailable", "no look for an hour\n")
         }
     }
 
     /// Renders the metrics in the OpenMetrics format.
     func text() throws -> String {
-        let record = try files.readRecord() ?? MaintenanceRecord()
+        let record = try files.readRecord() ?? UnattendedMaintenanceState()
         func label(_ name: String) -> String {
             "maintenance=\"\(name.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"").replacing("\n", with: "\\n"))\""
         }

@@ -52,7 +52,7 @@ struct ChosenPlaybook: Sendable {
 
     /// Returns the environment variables for scripts that run during planning.
     func variables(for node: Node, as role: PlaybookNodeRole, target: Version?) -> [String: String] {
-        let environment = PlaybookEnvironment(
+        let environment = ScriptEnvironmentVariables(
             node: node.name,
             role: role,
             fromVersion: node.kubeletVersion?.description ?? "",

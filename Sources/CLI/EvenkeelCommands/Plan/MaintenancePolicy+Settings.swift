@@ -29,7 +29,7 @@ extension PolicySettings.DefaultDisruptionBudget {
     }
 }
 
-extension PolicySettings.JobHandling {
+extension PolicySettings.JobPodDrainPolicy {
     fileprivate var policy: JobDrainPolicy {
         switch self {
         case .evict: .evict

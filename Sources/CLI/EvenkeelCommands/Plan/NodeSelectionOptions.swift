@@ -25,7 +25,7 @@ struct NodeSelectionOptions: ParsableArguments {
     /// Prints a note if no node matches the selector.
     func check(against cluster: Cluster) throws {
         guard let selector else { return }
-        let check = NodeSelectorCheck(text: selector, selector: try labelSelector(), cluster: cluster)
+        let check = UnmatchedNodeSelectorExplainer(text: selector, selector: try labelSelector(), cluster: cluster)
         if let note = check.note { Console.printNote("evenkeel: \(note)") }
     }
 

@@ -90,7 +90,7 @@ struct PlanUpgradeCommand: PlanningSubcommand {
 
     @OptionGroup(title: "Root on the nodes") var sudo: SudoOptions
 
-    @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
+    @OptionGroup(title: "Snapshot") var snapshot: SnapshotInputOptions
 
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
@@ -156,7 +156,7 @@ struct PlanMaintenance: PlanningSubcommand {
 
     @OptionGroup(title: "Root on the nodes") var sudo: SudoOptions
 
-    @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
+    @OptionGroup(title: "Snapshot") var snapshot: SnapshotInputOptions
 
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
@@ -214,7 +214,7 @@ struct PlanNodeReplacementCommand: PlanningSubcommand {
 
     @OptionGroup(title: "Root on the nodes") var sudo: SudoOptions
 
-    @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
+    @OptionGroup(title: "Snapshot") var snapshot: SnapshotInputOptions
 
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 

@@ -11,7 +11,7 @@ struct PlanMaker: Sendable {
     private let playbook: ChosenPlaybook?
     private let measured: MeasuredDurations
     /// Runs the preflight checks on the nodes over SSH. Nil if the plan is made without SSH.
-    var preflight: PlanPreflight?
+    var preflight: SSHPreflightChecks?
     /// Findings from checks that have already run on the nodes over SSH.
     var machineFindings: [Finding] = []
 

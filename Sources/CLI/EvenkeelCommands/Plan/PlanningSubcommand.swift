@@ -16,7 +16,7 @@ protocol PlanningSubcommand: AsyncParsableCommand, Sendable {
     var need: NodeSkippingOptions { get }
     var sudo: SudoOptions { get }
     var policy: PolicyOptions<PlanCommandFlagSet> { get }
-    var snapshot: SnapshotOptions { get }
+    var snapshot: SnapshotInputOptions { get }
     var clusterOptions: ClusterOptions { get }
 }
 
@@ -82,7 +82,7 @@ extension PlanningSubcommand {
         maker.machineFindings = needed.unknown
         if options.ssh {
             let access = try SSHAccessResolver(settings, clusterOptions)
-            maker.preflight = PlanPreflight(
+            maker.preflight = SSHPreflightChecks(
                 access,
                 become: settings.ssh.become,
                 sudoPassword: password,

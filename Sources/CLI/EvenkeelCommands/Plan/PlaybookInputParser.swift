@@ -15,7 +15,7 @@ enum PlaybookInputParser {
 
     /// Reads a file with lines of `NAME=VALUE`; see ``EnvFileAssignment``.
     static func read(file: String) throws -> [String: String] {
-        let text = try SecretFile.text(of: file, what: "lines of NAME=VALUE")
+        let text = try OwnerOnlyFileReader.text(of: file, what: "lines of NAME=VALUE")
         let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
         return try lines.enumerated().reduce(into: [:]) { values, line in
             do {

@@ -53,7 +53,7 @@ struct TrialUpgrade {
 /// Creates the plan that either confirms a trial upgrade or rolls it back. In a trial upgrade (`--trial`), the control
 /// plane has the new version but still emulates the old one. The new plan uses the live cluster, and the same playbook
 /// and policy as the trial upgrade.
-struct TrialUpgradeEndPlanner {
+struct TrialConfirmOrRollbackPlanner {
     private let kind: TrialPhase.Kind
 
     /// Creates the planner for the end of a trial upgrade (a control-plane upgrade that can still be rolled back).
@@ -152,7 +152,7 @@ struct TrialUpgradeEndPlanner {
 
 /// Checks after a rollback that the API server still admits the pods of all workloads. The old version rejects pods
 /// that use features it does not know. Such pods could not be recreated after a drain.
-enum PodAdmissionCheck {
+enum PodCreationDryRunCheck {
     /// Runs the check and prints the result.
     static func runAndPrint(_ backend: any ClusterBackend) async throws {
         guard let health = backend.health else { return }

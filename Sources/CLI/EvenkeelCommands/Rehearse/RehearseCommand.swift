@@ -79,7 +79,7 @@ struct RehearseCommand: AsyncParsableCommand {
     @Option(help: "The language of the HTML page: en or ko.")
     var language: ReportLanguage = .en
 
-    @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
+    @OptionGroup(title: "Snapshot") var snapshot: SnapshotInputOptions
 
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
@@ -89,7 +89,7 @@ struct RehearseCommand: AsyncParsableCommand {
                 throw CommandError("--runs \(nights): is out of range: 1 to 100000", code: .usage)
             }
             let wanted = try requiredShare()
-            let rates = try FaultRates(faults)
+            let rates = try FaultProbabilities(faults)
             if night != nil, output == .html {
                 throw CommandError("--output html shows all runs: remove --show-run", code: .usage)
             }
@@ -155,7 +155,7 @@ struct RehearseCommand: AsyncParsableCommand {
     /// Prints one simulated run with the same log and report as a real run.
     private func show(_ record: SimulatedRunBackend.JournalContents, _ plan: Plan) throws {
         let end = record.events.last?.at ?? record.run.startedAt
-        let entry = AvailabilityHistory.RunEntry(
+        let entry = AvailabilityHistory.JournaledRun(
             run: record.run,
             plan: plan,
             events: record.events,

@@ -35,7 +35,7 @@ struct AvailabilityHistoryLoader: Sendable {
     ) async throws -> (AvailabilityHistory, ReportPeriod) {
         let file = try location.file()
         let journal = FileManager.default.fileExists(atPath: file) ? try SQLiteJournal.openForReading(path: file) : nil
-        var entries: [AvailabilityHistory.RunEntry] = []
+        var entries: [AvailabilityHistory.JournaledRun] = []
         var period = period
         if let journal {
             let records = try await journal.runs()
@@ -67,7 +67,7 @@ struct AvailabilityHistoryLoader: Sendable {
         )
         var history = AvailabilityHistory(cluster: name, watch: watch, probes: probes, runs: entries, now: now)
         if let journal {
-            let rest = PartialOutageLoader(journal: journal, file: file, window: time, now: now)
+            let rest = ReportBoundaryOutageLoader(journal: journal, file: file, window: time, now: now)
             if try await rest.add(to: &entries, &watch, of: history.crossingOutages(of: time)) {
                 history = AvailabilityHistory(cluster: name, watch: watch, probes: probes, runs: entries, now: now)
             }
@@ -80,7 +80,7 @@ struct AvailabilityHistoryLoader: Sendable {
     /// Loads the health samples of the runs that overlap the interval `horizon`. The samples of other runs are not
     /// read.
     private func addSamples(
-        to entries: inout [AvailabilityHistory.RunEntry],
+        to entries: inout [AvailabilityHistory.JournaledRun],
         _ journal: SQLiteJournal,
         in horizon: TimeRange
     ) async throws {
@@ -92,11 +92,11 @@ struct AvailabilityHistoryLoader: Sendable {
 
     /// Loads the drains that users started by hand, without a plan. Reports count these drains as maintenance, like
     /// runs.
-    private func drains(beside file: String, in time: TimeRange) async throws -> [AvailabilityHistory.RunEntry] {
+    private func drains(beside file: String, in time: TimeRange) async throws -> [AvailabilityHistory.JournaledRun] {
         let path = StateFolder.drains(beside: file)
         guard FileManager.default.fileExists(atPath: path) else { return [] }
         let journal = try SQLiteJournal.openForReading(path: path)
-        var entries: [AvailabilityHistory.RunEntry] = []
+        var entries: [AvailabilityHistory.JournaledRun] = []
         for record in try await journal.runs() {
             var drain = try await entry(record, journal)
             drain.isActive = false
@@ -109,8 +109,9 @@ struct AvailabilityHistoryLoader: Sendable {
         return entries
     }
 
-    private func entry(_ record: RunRecord, _ journal: SQLiteJournal) async throws -> AvailabilityHistory.RunEntry {
-        var entry = AvailabilityHistory.RunEntry(
+    private func entry(_ record: RunMetadata, _ journal: SQLiteJournal) async throws -> AvailabilityHistory.JournaledRun
+    {
+        var entry = AvailabilityHistory.JournaledRun(
             run: record,
             plan: try RunReportLoader.plan(of: record),
             events: try await journal.events(of: record.id),
@@ -128,14 +129,14 @@ struct AvailabilityHistoryLoader: Sendable {
     }
 
     private func probeRecords(in window: TimeRange, beside file: String) async throws -> [ProbeMeasurements] {
-        let path = HealthDatabase.path(beside: file)
-        let active = try await HealthDatabase.openForReading(path: path)?.probes(in: window) ?? []
+        let path = HealthObservationDatabase.path(beside: file)
+        let active = try await HealthObservationDatabase.openForReading(path: path)?.probes(in: window) ?? []
         return active + (try await series.records(in: window))
     }
 
     private func watchRecord(_ file: String, in window: TimeRange) async throws -> RecordedClusterHealth {
-        let path = HealthDatabase.path(beside: file)
-        guard let observations = try HealthDatabase.openForReading(path: path) else {
+        let path = HealthObservationDatabase.path(beside: file)
+        guard let observations = try HealthObservationDatabase.openForReading(path: path) else {
             return RecordedClusterHealth()
         }
         return try await observations.record(in: window)

@@ -29,7 +29,7 @@ struct ReportCommand: AsyncParsableCommand {
             """
     )
 
-    @OptionGroup var source: ReportSourceOptions
+    @OptionGroup var source: ReportJournalAndSettingsOptions
 
     @Option(name: .customLong("run"), help: "The run; by default the last one.")
     var runID: String?
@@ -74,7 +74,7 @@ struct ReportCommand: AsyncParsableCommand {
 
     private func showRun(at now: Instant) async throws {
         let file = try source.location.file()
-        let observationsPath = HealthDatabase.path(beside: file)
+        let observationsPath = HealthObservationDatabase.path(beside: file)
         if !FileManager.default.fileExists(atPath: file), FileManager.default.fileExists(atPath: observationsPath) {
             throw CommandError(
                 "\(observationsPath) holds what `evenkeel watch` saw, and no run: name a time, as in `evenkeel report --last 30d`"

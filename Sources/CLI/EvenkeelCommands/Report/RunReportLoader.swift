@@ -13,7 +13,7 @@ enum RunReportLoader {
     /// - Parameter file: the path of the journal. The measurements of `evenkeel watch` and of availability probes are
     ///   read from the same folder. If nil, the report omits those measurements.
     static func report(
-        on record: RunRecord,
+        on record: RunMetadata,
         _ plan: Plan,
         from journal: some RunJournal,
         observationsBeside file: String? = nil,
@@ -23,11 +23,13 @@ enum RunReportLoader {
         let events = try await journal.events(of: record.id)
         let samples = try await journal.samples(of: record.id)
         var (watch, probes): (RecordedClusterHealth, [ProbeMeasurements]) = (RecordedClusterHealth(), [])
-        var entry = AvailabilityHistory.RunEntry(run: record, plan: plan, events: events, samples: samples)
+        var entry = AvailabilityHistory.JournaledRun(run: record, plan: plan, events: events, samples: samples)
         entry.isActive = isAtWork
         entry.evictionRequests = try await journal.evictionRequests(of: record.id)
         if let file,
-            let observations = try HealthDatabase.openForReading(path: HealthDatabase.path(beside: file))
+            let observations = try HealthObservationDatabase.openForReading(
+                path: HealthObservationDatabase.path(beside: file)
+            )
         {
             let interval = entry.interval(now: now)
             watch = try await observations.record(in: interval)
@@ -37,7 +39,7 @@ enum RunReportLoader {
     }
 
     /// Decodes the plan of the run.
-    static func plan(of record: RunRecord) throws -> Plan {
+    static func plan(of record: RunMetadata) throws -> Plan {
         try JSONDecoder().decode(PlanFile.self, from: Data(record.plan.utf8)).plan()
     }
 }

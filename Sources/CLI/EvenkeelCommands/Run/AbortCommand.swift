@@ -28,7 +28,7 @@ struct AbortCommand: RunLifecycleCommand {
 
     @OptionGroup var options: CommonRunOptions
 
-    @OptionGroup(title: "Inputs and passwords") var inputs: RunInputOptions
+    @OptionGroup(title: "Inputs and passwords") var inputs: PlaybookInputCLIOptions
 
     @OptionGroup(title: "Inputs and passwords") var sudo: SudoOptions
 

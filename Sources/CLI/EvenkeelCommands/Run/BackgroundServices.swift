@@ -7,7 +7,7 @@ import Support
 /// The services that run in the background during a run: probes, the metrics endpoint and the web page. Their failures
 /// do not affect the run.
 struct BackgroundServices {
-    private let probes: ActiveProbes
+    private let probes: AvailabilityProbeMonitor
     private let listener: ReadOnlyHTTPServer.Listener?
     private let page: CachedAvailabilityMetrics
     private let board: DashboardServer?
@@ -18,9 +18,9 @@ struct BackgroundServices {
     /// - Throws: if the settings or the listen address are wrong. No service has started in that case.
     init(_ launch: RunLauncher, run: String, at context: RunContext) async throws {
         let (settings, cluster, journal) = (launch.settings, context.cluster, context.journal.file)
-        let path = HealthDatabase.path(beside: journal)
-        let server = try launch.metrics.map(MetricsServer.init)
-        probes = try await ActiveProbes.open(
+        let path = HealthObservationDatabase.path(beside: journal)
+        let server = try launch.metrics.map(PrometheusMetricsEndpoint.init)
+        probes = try await AvailabilityProbeMonitor.open(
             settings,
             launch.access,
             in: cluster,
@@ -36,7 +36,7 @@ struct BackgroundServices {
             time: MonotonicWallClock()
         )
         if let objectives = settings.reportSettingsYAML {
-            let file = try HealthDatabase.open(path: path)
+            let file = try HealthObservationDatabase.open(path: path)
             try await file.save(objectives: objectives, at: MonotonicWallClock().now)
             try await file.note(labels: cluster.labelsOfWorkloads)
             try file.close()
@@ -82,7 +82,10 @@ struct BackgroundServices {
         var services: [(String, @Sendable () async throws -> Void)] = []
         if let listener {
             services.append(
-                ("/metrics", { [page] in try await MetricsServer.serve(listener) { try await page.text() } })
+                (
+                    "/metrics",
+                    { [page] in try await PrometheusMetricsEndpoint.serve(listener) { try await page.text() } }
+                )
             )
         }
         if let board { services.append(("the page in the browser", { try await board.run() })) }

@@ -11,7 +11,7 @@ import Support
 protocol RunLifecycleCommand: AsyncParsableCommand, Sendable {
     var clusterOptions: ClusterOptions { get }
     var options: CommonRunOptions { get }
-    var inputs: RunInputOptions { get }
+    var inputs: PlaybookInputCLIOptions { get }
     var sudo: SudoOptions { get }
     var verbosity: VerbosityOptions { get }
 }

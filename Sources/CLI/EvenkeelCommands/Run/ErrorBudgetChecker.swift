@@ -46,9 +46,9 @@ struct ErrorBudgetChecker: BurnRateChecker {
         let recorded = try await journal.runs()
         let runs = recorded.sorted { $0.startedAt > $1.startedAt }
         let earlier = runs.first { $0.startedAt < window.start }
-        var entries: [AvailabilityHistory.RunEntry] = []
+        var entries: [AvailabilityHistory.JournaledRun] = []
         for run in runs where run.startedAt >= window.start || run.id == earlier?.id {
-            var entry = AvailabilityHistory.RunEntry(
+            var entry = AvailabilityHistory.JournaledRun(
                 run: run,
                 plan: try RunReportLoader.plan(of: run),
                 events: try await journal.events(of: run.id),
@@ -58,7 +58,9 @@ struct ErrorBudgetChecker: BurnRateChecker {
             entry.evictionRequests = try await journal.evictionRequests(of: run.id)
             entries.append(entry)
         }
-        let observations = try HealthDatabase.openForReading(path: HealthDatabase.path(beside: file))
+        let observations = try HealthObservationDatabase.openForReading(
+            path: HealthObservationDatabase.path(beside: file)
+        )
         let start = AvailabilityHistory.earliestRelevantInstant(of: entries, reachingTo: window.start, now: now)
         let watch = try await observations?.record(in: TimeRange(from: start, to: now)) ?? RecordedClusterHealth()
         return AvailabilityHistory(cluster: runs.first?.cluster ?? "", watch: watch, runs: entries, now: now)

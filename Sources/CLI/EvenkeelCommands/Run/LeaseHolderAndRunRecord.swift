@@ -14,7 +14,7 @@ extension CurrentUser {
     }
 }
 
-extension RunRecord {
+extension RunMetadata {
     /// Creates the record of a new run.
     ///
     /// - Parameter cluster: the name of the cluster in the record.
@@ -36,7 +36,7 @@ extension RunSession {
     ///
     /// - Parameter release: the version of Evenkeel.
     init(
-        on run: RunRecord,
+        on run: RunMetadata,
         steps: [String: [String]],
         inputs: [String: String],
         files: [String: String]?,

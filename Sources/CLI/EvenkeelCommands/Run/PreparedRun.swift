@@ -28,7 +28,7 @@ struct PreparedRun {
     /// The files that the run has uploaded to nodes so far.
     let uploads: UploadedFileTracker
 
-    var run: RunRecord { choice.record }
+    var run: RunMetadata { choice.record }
 
     init(_ choice: SelectedRun, at context: RunContext, _ launch: RunLauncher) async throws {
         let plan = choice.plan

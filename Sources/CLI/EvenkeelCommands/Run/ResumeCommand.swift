@@ -35,7 +35,7 @@ struct ResumeCommand: RunLifecycleCommand {
 
     @OptionGroup(title: "Follow the run") var serving: RunMonitoringOptions
 
-    @OptionGroup(title: "Inputs and passwords") var inputs: RunInputOptions
+    @OptionGroup(title: "Inputs and passwords") var inputs: PlaybookInputCLIOptions
 
     @OptionGroup(title: "Inputs and passwords") var sudo: SudoOptions
 

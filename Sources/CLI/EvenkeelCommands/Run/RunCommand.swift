@@ -38,7 +38,7 @@ struct RunCommand: RunLifecycleCommand {
 
     @OptionGroup(title: "Follow the run") var serving: RunMonitoringOptions
 
-    @OptionGroup(title: "Inputs and passwords") var inputs: RunInputOptions
+    @OptionGroup(title: "Inputs and passwords") var inputs: PlaybookInputCLIOptions
 
     @OptionGroup(title: "Inputs and passwords") var sudo: SudoOptions
 
@@ -63,7 +63,7 @@ struct RunCommand: RunLifecycleCommand {
         let settings = try clusterOptions.settings()
         try clusterOptions.requireEffect(of: systemOptions, settings)
         return try await clusterOptions.withBackend(settings) { backend in
-            try await TrialUpgradeEndPlanner(kind: finishUpgrade ? .confirm : .back).plan(
+            try await TrialConfirmOrRollbackPlanner(kind: finishUpgrade ? .confirm : .back).plan(
                 on: backend,
                 settings,
                 waivers: try MaintenancePolicy(settings.policy, file: clusterOptions.file).waivers,

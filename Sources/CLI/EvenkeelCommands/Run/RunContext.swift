@@ -72,7 +72,7 @@ struct RunContext {
             executing: source,
             after: last,
             commands: (commands.resume, commands.abort),
-            new: { RunRecord(of: source, cluster: name, at: MonotonicWallClock().now) },
+            new: { RunMetadata(of: source, cluster: name, at: MonotonicWallClock().now) },
             note: note
         )
         if choice.isNew { try await RunTakeover.requireNoAbandonedRun(in: cluster, backend) }

@@ -24,7 +24,7 @@ struct RunLauncher: Sendable {
     var state: String?
     /// The path of the settings file, as the user gave it.
     var config: String?
-    var inputs = PlaybookInputOptions()
+    var inputs = UserProvidedPlaybookInputs()
     /// The user's evidence that the node which the plan replaces is powered off. Nil if the run is being aborted.
     var powerOffProof: PowerOffProof?
     /// The address on which the run's metrics are served as OpenMetrics.
@@ -197,8 +197,8 @@ struct RunLauncher: Sendable {
         }
     }
 
-    private func gates(at context: RunContext) async throws -> LiveHealthGateChecker {
-        LiveHealthGateChecker(
+    private func gates(at context: RunContext) async throws -> DefaultHealthGateChecker {
+        DefaultHealthGateChecker(
             nodes: try await SSHHealthGateChecker.open(settings, access, in: context.cluster),
             budgets: ErrorBudgetChecker(
                 objectives: settings.objectives,
@@ -253,7 +253,7 @@ struct RunLauncher: Sendable {
         without unreached: [String: String],
         at context: RunContext,
         _ shell: SSHNodeShell,
-        _ gates: LiveHealthGateChecker,
+        _ gates: DefaultHealthGateChecker,
         _ quorum: EtcdQuorumCheck?,
         report: @escaping @Sendable (RunUpdate) -> Void
     ) -> RunExecutor {

@@ -45,7 +45,7 @@ struct RunResultPrinter {
         try await printReport()
         guard case .halted(let reason) = conclusion.conclusion else {
             if choice.plan.request.trialPhase?.kind == .back {
-                try await PodAdmissionCheck.runAndPrint(context.backend)
+                try await PodCreationDryRunCheck.runAndPrint(context.backend)
             }
             let leftOut = SkippedNodeEntry.all(of: choice.plan, try await context.journal.events(of: choice.record.id))
             guard launch.requiresAll, !leftOut.isEmpty else { return }

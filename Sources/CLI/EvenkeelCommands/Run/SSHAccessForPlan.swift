@@ -9,7 +9,7 @@ import Support
 
 /// The nodes of a plan, with the playbook steps for each node and the SSH options to reach them.
 struct SSHAccessForPlan: Sendable {
-    let jobs: NodePlaybookTasks
+    let jobs: PlaybookStepsByNode
     let requires: PlaybookRequirements
     /// The options for SSH connections to the nodes. If the playbook runs nothing on any node, the options need no keys
     /// or known hosts.
@@ -38,7 +38,8 @@ struct SSHAccessForPlan: Sendable {
     ) async throws {
         var access = access
         requires = work.playbook.requires
-        jobs = try NodePlaybookTasks(plan, work, in: cluster, run: run, offNode: offNode, skipsMissing: skipsMissing) {
+        jobs = try PlaybookStepsByNode(plan, work, in: cluster, run: run, offNode: offNode, skipsMissing: skipsMissing)
+        {
             node in
             access.target(of: node)
         }
@@ -78,7 +79,7 @@ struct SSHAccessForPlan: Sendable {
     }
 
     private static func tryLogins(
-        _ jobs: [NodePlaybookTask],
+        _ jobs: [NodePlaybookSteps],
         through shell: SSHNodeShell
     ) async throws -> [String: String] {
         try await withThrowingTaskGroup(of: (String, String?).self) { group in
@@ -99,7 +100,7 @@ struct SSHAccessForPlan: Sendable {
 
     /// Tests the SSH login on one node, and also sudo if the playbook needs root. Returns the reason of the failure, or
     /// nil if the test succeeds.
-    private static func loginFailure(of job: NodePlaybookTask, through shell: SSHNodeShell) async throws -> String? {
+    private static func loginFailure(of job: NodePlaybookSteps, through shell: SSHNodeShell) async throws -> String? {
         do {
             try await shell.checkConnection(job.target)
             let steps = job.preflight + job.preparations + job.steps

@@ -22,7 +22,7 @@ struct SkipCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            Console.printResult(try await SkipRequestSender(records.location).skip(node))
+            Console.printResult(try await SkipNodeRequestSender(records.location).skip(node))
         }
     }
 }

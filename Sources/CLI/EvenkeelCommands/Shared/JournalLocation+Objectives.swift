@@ -32,8 +32,8 @@ extension JournalLocation {
         return settings
     }
 
-    private func observations() throws -> HealthDatabase? {
-        try HealthDatabase.openForReading(path: HealthDatabase.path(beside: try file()))
+    private func observations() throws -> HealthObservationDatabase? {
+        try HealthObservationDatabase.openForReading(path: HealthObservationDatabase.path(beside: try file()))
     }
 }
 

@@ -42,7 +42,7 @@ struct JournalLocation: Hashable, Sendable {
     /// Returns the run with this ID, or the last run if `id` is nil.
     ///
     /// - Parameter file: the journal that the runs were read from, for the error message.
-    static func pick(_ id: String?, of runs: [RunRecord], in file: String) throws -> RunRecord {
+    static func pick(_ id: String?, of runs: [RunMetadata], in file: String) throws -> RunMetadata {
         if let run = runs.first(where: { id == nil || $0.id == id }) { return run }
         let known = runs.map(\.id).joined(separator: ", ")
         throw UserError("\(file): no such run is recorded: there are \(known.isEmpty ? "none" : known)")

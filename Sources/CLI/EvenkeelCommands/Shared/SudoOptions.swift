@@ -34,7 +34,7 @@ struct SudoOptions: ParsableArguments {
             return try SecretPrompt.ask("password for sudo")
         }
         guard let file = sudoPasswordFile ?? file else { return nil }
-        let line = try SecretFile.text(of: file, what: "password").split(
+        let line = try OwnerOnlyFileReader.text(of: file, what: "password").split(
             omittingEmptySubsequences: false,
             whereSeparator: \.isNewline
         ).first

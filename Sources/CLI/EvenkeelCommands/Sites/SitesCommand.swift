@@ -36,19 +36,19 @@ struct SitesCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let now = MonotonicWallClock().now
-            let found = try await SiteReportFolder(ofSitesIn: folder, signers: signers, now: now)
+            let found = try await RemoteSiteReportFolder(ofSitesIn: folder, signers: signers, now: now)
             if found.reports.isEmpty {
                 try found.requireSignatures()
                 throw CommandError(
                     "\(folder): has no reports: name the folder that `orders.reports` of the sites fills"
                 )
             }
-            let entries = SiteStatus.all(found.reports, unsigned: Set(found.unsigned.keys), now: now)
+            let entries = RemoteSiteStatus.all(found.reports, unsigned: Set(found.unsigned.keys), now: now)
             switch output {
             case .json: Console.printResult(try Console.json(entries))
-            case .html: Console.writeOutput(SitesHTMLRenderer(entries, now: now, language: language).text)
+            case .html: Console.writeOutput(RemoteSitesHTMLRenderer(entries, now: now, language: language).text)
             case .text:
-                let table = SitesTableRenderer(entries, now: now)
+                let table = RemoteSitesTableRenderer(entries, now: now)
                 Console.writeOutput(table.text(width: Console.resultWidth, color: Console.usesColor))
             }
             try found.requireSignatures()

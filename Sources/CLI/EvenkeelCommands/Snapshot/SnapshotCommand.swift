@@ -38,7 +38,7 @@ struct SnapshotCommand: AsyncParsableCommand {
     @Option(help: ArgumentHelp("Write each name and its replacement to this file.", valueName: "file"))
     var names: String?
 
-    @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
+    @OptionGroup(title: "Snapshot") var snapshot: SnapshotInputOptions
 
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
@@ -84,7 +84,7 @@ struct SnapshotCommand: AsyncParsableCommand {
     }
 }
 
-extension SnapshotOptions {
+extension SnapshotInputOptions {
     /// Takes a snapshot from the files or the live cluster that these options name, ready to be saved.
     func take(_ settings: Settings, at clusterOptions: ClusterOptions) async throws -> any PortableSnapshot {
         if !cluster.isEmpty { return try portableSnapshot(of: cluster) }

@@ -15,7 +15,7 @@ struct PlaybookFileUploader: Sendable {
     ///
     /// - Throws: ``UserError`` if a file cannot be uploaded before the run starts, for example because its path
     ///   contains the run's ID.
-    init(of plan: Plan, _ inputs: PlaybookInputOptions) throws {
+    init(of plan: Plan, _ inputs: UserProvidedPlaybookInputs) throws {
         self.plan = plan
         work = try PlaybookWithInputs(plan, inputs)
         try Self.refuseRunID(in: work.playbook)

@@ -13,7 +13,7 @@ final class UploadProgressPrinter: Sendable {
 
     init(write: @escaping @Sendable (String) -> Void) { self.write = write }
 
-    func update(_ node: String, _ file: String, _ progress: SSHTransferProgress) {
+    func update(_ node: String, _ file: String, _ progress: SSHUploadProgress) {
         guard progress.total > 0 else { return }
         let tenth = progress.done * 10 / progress.total
         let isNewTenth = printedTenths.withLock { printed in
@@ -59,7 +59,7 @@ extension SSHAccessForPlan {
 
     private static func stage(
         _ steps: [PlaybookStep],
-        of job: NodePlaybookTask,
+        of job: NodePlaybookSteps,
         through shell: SSHNodeShell,
         progress: UploadProgressPrinter?
     ) async -> NodeUploadResult {

@@ -25,7 +25,7 @@ struct StageCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
-    @OptionGroup(title: "Inputs and passwords") var inputs: RunInputOptions
+    @OptionGroup(title: "Inputs and passwords") var inputs: PlaybookInputCLIOptions
 
     @OptionGroup(title: "Inputs and passwords") var sudo: SudoOptions
 

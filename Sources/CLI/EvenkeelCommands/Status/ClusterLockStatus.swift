@@ -10,7 +10,7 @@ struct ClusterLockStatus: Encodable {
     var expires: String?
     var isExpired: Bool?
 
-    init(_ lock: ClusterLock?) {
+    init(_ lock: ClusterRunLock?) {
         holder = lock?.holder
         acquired = lock?.acquired.map { "\($0)" }
         renewed = lock?.renewed.map { "\($0)" }

@@ -28,7 +28,7 @@ struct RunHistory: Sendable {
         case finished
     }
 
-    var record: RunRecord
+    var record: RunMetadata
     var plan: Plan
     var events: [RecordedEvent]
     var stateMachine: RunStateMachine
@@ -40,7 +40,7 @@ struct RunHistory: Sendable {
     /// Reads the events of one run from the journal, and the live status if a process is executing the run.
     ///
     /// - Parameter isLast: true for the last run of the journal. Only that run can be active.
-    static func read(_ record: RunRecord, from journal: SQLiteJournal, isLast: Bool) async throws -> RunHistory {
+    static func read(_ record: RunMetadata, from journal: SQLiteJournal, isLast: Bool) async throws -> RunHistory {
         var history = RunHistory(record, try LoadedPlan(of: record).plan)
         history.add(try await journal.events(of: record.id))
         history.loadStatus(for: isLast ? RunLock.process(journal: journal.file) : nil, beside: journal.file)
@@ -55,7 +55,7 @@ struct RunHistory: Sendable {
             defer { tryOrLog { try journal.close() } }
             guard let record = try await journal.lastRun() else { return nil }
             return try await read(record, from: journal, isLast: true)
-        } catch HistoryError.noRuns {
+        } catch HistoryDatabaseError.noRuns {
             return nil
         }
     }
@@ -89,7 +89,9 @@ struct RunHistory: Sendable {
 
     /// The facts about the run from which `evenkeel maintain` decides whether to resume it, such as why the run has
     /// stopped.
-    var summary: RunSummary { RunSummary(id: record.id, events, stateMachine, isRunning: process != nil) }
+    var summary: UnattendedRunSummary {
+        UnattendedRunSummary(id: record.id, events, stateMachine, isRunning: process != nil)
+    }
 
     /// True if the run is paused until the next maintenance window. The run's process has exited, and `evenkeel
     /// maintain` resumes the run when the window opens.
@@ -155,7 +157,7 @@ struct RunHistory: Sendable {
 
 extension RunHistory {
     /// Creates the history of a run without any events.
-    init(_ record: RunRecord, _ plan: Plan) {
+    init(_ record: RunMetadata, _ plan: Plan) {
         let spec = RunSpec(
             waves: plan.waves,
             steps: [:],

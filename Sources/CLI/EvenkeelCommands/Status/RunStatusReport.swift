@@ -72,7 +72,7 @@ struct RunStatusReport: Encodable {
         var wasDrained: Bool
     }
 
-    struct SessionEntry: Encodable {
+    struct StartOrResumeEntry: Encodable {
         var who: String
         var process: Int
         var release: String
@@ -99,14 +99,14 @@ struct RunStatusReport: Encodable {
     var nodes: [NodeEntry]
     /// The nodes that the user has requested, but that the plan or the run leaves out.
     var skippedNodes: [SkippedNodeEntry]
-    var sessions: [SessionEntry]
+    var sessions: [StartOrResumeEntry]
     var waivers: [String]
     /// Manually drained nodes that are still cordoned and may have been forgotten.
     var manuallyDrained: [ManuallyDrainedNode]
     /// The command that the user should run next.
     var next: String?
     /// The reason why no process is executing the run, although the run is not finished.
-    var stoppedBy: RunSummary.StopCause?
+    var stoppedBy: UnattendedRunSummary.StopCause?
     /// The conditions that the run was started with, such as its maintenance windows. For an unattended run, they also
     /// name what started it: a `maintenance` entry in the settings, or a signed instruction for `evenkeel agent`.
     var terms: RunStartSettings?
@@ -116,7 +116,7 @@ struct RunStatusReport: Encodable {
     init(
         _ history: RunHistory,
         _ commands: SuggestedCommands = SuggestedCommands(),
-        _ drained: [ManualDrainRecords.CordonedNode] = []
+        _ drained: [ManualDrainHistory.CordonedNode] = []
     ) {
         manuallyDrained = drained.map {
             ManuallyDrainedNode(node: $0.node, who: $0.who, at: "\($0.at)", wasDrained: $0.wasDrained)
@@ -140,7 +140,7 @@ struct RunStatusReport: Encodable {
         }
         nodesTotal = missing.union(nodes.map(\.node)).count
         sessions = history.sessions.map { session, at in
-            SessionEntry(
+            StartOrResumeEntry(
                 who: session.user,
                 process: session.process,
                 release: session.release,

@@ -61,7 +61,7 @@ struct StatusCommand: AsyncParsableCommand {
                 try await MonotonicWallClock().sleep(until: MonotonicWallClock().now + .seconds(1))
             }
             display.erase()
-            let drained = await ManualDrainRecords.cordoned(beside: journal.file)
+            let drained = await ManualDrainHistory.cordoned(beside: journal.file)
             switch output {
             case .json:
                 var report = RunStatusReport(history, commands, drained)
@@ -115,7 +115,7 @@ struct StatusCommand: AsyncParsableCommand {
     private func screen(
         _ history: RunHistory,
         _ commands: SuggestedCommands,
-        _ drained: [ManualDrainRecords.CordonedNode] = []
+        _ drained: [ManualDrainHistory.CordonedNode] = []
     ) -> RunStatusRenderer {
         RunStatusRenderer(
             report: RunStatusReport(history, commands, drained),

@@ -42,7 +42,7 @@ struct VerifyCommand: AsyncParsableCommand {
     @Option(help: ArgumentHelp("Save the plan with the real names to this file.", valueName: "file"))
     var save: String?
 
-    @OptionGroup(title: "Snapshot") var snapshot: SnapshotOptions
+    @OptionGroup(title: "Snapshot") var snapshot: SnapshotInputOptions
 
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 

@@ -56,7 +56,7 @@ struct WatchCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let retention = try ReportPeriodOptions.parseDuration(keep)
-            let server = try metrics.map(MetricsServer.init)
+            let server = try metrics.map(PrometheusMetricsEndpoint.init)
             let settings = try clusterOptions.settings()
             try await clusterOptions.withBackend(settings) { backend in
                 let cluster = await ClusterIdentity(of: backend, settings)
@@ -67,10 +67,10 @@ struct WatchCommand: AsyncParsableCommand {
                     config: clusterOptions.config,
                     time: MonotonicWallClock()
                 )
-                let path = HealthDatabase.path(beside: journal)
+                let path = HealthObservationDatabase.path(beside: journal)
                 let probes = try await probes(settings, backend, path)
                 if let promises = settings.reportSettingsYAML {
-                    let file = try HealthDatabase.open(path: path)
+                    let file = try HealthObservationDatabase.open(path: path)
                     try await file.save(objectives: promises, at: MonotonicWallClock().now)
                     try file.close()
                 }
@@ -85,10 +85,10 @@ struct WatchCommand: AsyncParsableCommand {
         _ settings: Settings,
         _ backend: any ClusterBackend,
         _ path: String
-    ) async throws -> ActiveProbes {
+    ) async throws -> AvailabilityProbeMonitor {
         let needsCluster = settings.probes.contains(where: \.isActive)
         let cluster = needsCluster ? try await backend.snapshot() : Cluster(nodes: [])
-        return try await ActiveProbes.open(
+        return try await AvailabilityProbeMonitor.open(
             settings,
             try SSHAccessResolver(settings, clusterOptions),
             in: cluster,
@@ -103,12 +103,12 @@ struct WatchCommand: AsyncParsableCommand {
         _ backend: any ClusterBackend,
         _ path: String,
         _ retention: Duration,
-        _ server: MetricsServer?,
+        _ server: PrometheusMetricsEndpoint?,
         _ page: CachedAvailabilityMetrics,
-        _ probes: ActiveProbes,
+        _ probes: AvailabilityProbeMonitor,
         _ identity: String?
     ) async throws {
-        let file = try HealthDatabase.open(path: path)
+        let file = try HealthObservationDatabase.open(path: path)
         try StateFolder.claim(path, for: identity)
         let lock = try HealthDatabaseLock(observations: path)
         let isQuiet = quiet

@@ -5,7 +5,7 @@ extension Cluster {
     /// Unrelated pods on other nodes are removed. Their requests are subtracted from the allocatable resources of their
     /// nodes.
     package func relevantPart(forDraining leaving: Set<String>) -> Cluster {
-        let dependencies = RelatedPodFilter(to: leaving, in: self)
+        let dependencies = DrainRelevantPodFilter(to: leaving, in: self)
         let areRelevant = mapByTemplate(dependencies.isRelevant)
         var taken: [String: ResourceAmounts] = [:]
         var kept: [Pod] = []
@@ -29,7 +29,7 @@ extension Cluster {
 }
 
 /// Decides which pods on other nodes affect the eviction of the pods on the drained nodes.
-private struct RelatedPodFilter {
+private struct DrainRelevantPodFilter {
     /// The pods that a drain evicts in one namespace, and the PDBs and label selectors that affect these evictions.
     private struct NamespaceRules {
         /// The pods to evict. Of several pods with the same pod template, only one needs to be listed.

@@ -3,8 +3,8 @@ package struct Cluster: Hashable, Sendable {
     /// The cluster's nodes, sorted by name.
     package private(set) var nodes: [Node]
     /// The cluster's pods, sorted by namespace and name.
-    package private(set) var pods: [Pod] { didSet { cachedTemplateRanges = PodRangesByTemplate() } }
-    private(set) var cachedTemplateRanges = PodRangesByTemplate()
+    package private(set) var pods: [Pod] { didSet { cachedTemplateRanges = PodIndexRangesByTemplate() } }
+    private(set) var cachedTemplateRanges = PodIndexRangesByTemplate()
     package private(set) var workloads: [WorkloadID: Workload]
     /// The cluster's PDBs, sorted by namespace and name.
     package private(set) var budgets: [DisruptionBudget]
@@ -17,7 +17,7 @@ package struct Cluster: Hashable, Sendable {
     /// The storage capacity for ephemeral volumes, by node and resource name. Includes the capacity in use, so it stays
     /// constant while pods move.
     package var storageCapacity: [String: [String: Int64]] = [:]
-    package private(set) var devices: DeviceInventory
+    package private(set) var devices: DRADeviceInventory
     /// The labels of the namespaces by name.
     package private(set) var namespaces: [String: Labels]
     /// The nodes that run the leading controller manager or scheduler, if known.
@@ -74,13 +74,13 @@ package struct Cluster: Hashable, Sendable {
     package var anonymizedAt: Instant?
     /// The value of `allNodeBoundServices` in the full cluster. Set only in a reduced copy of the cluster, which lacks
     /// the pods that are needed to compute the value.
-    var cachedNodeBoundServices: [NodeBoundService]?
+    var cachedNodeBoundServices: [NonEvictedService]?
     /// The value of `exceededQuotas` in the full cluster. Set only in a reduced copy of the cluster, which lacks the
     /// pods that are needed to compute the value.
     var cachedExceededQuotas: [String: [QuotaUsage]]?
     /// The value of `unavailableComponents` in the full cluster. Set only in a reduced copy of the cluster, which lacks
     /// the pods that are needed to compute the value.
-    var cachedUnavailableComponents: [UnavailableDrainDependency]?
+    var cachedUnavailableComponents: [UnavailableRequiredComponent]?
     /// By workload: the HorizontalPodAutoscaler that sets how many pods it has.
     package var autoscalers: [WorkloadID: String] = [:]
     /// The volumes and Services that refer to a node's address or host name, keyed by that address or name.
@@ -96,7 +96,7 @@ package struct Cluster: Hashable, Sendable {
         budgets: [DisruptionBudget] = [],
         volumes: [Volume] = [],
         volumeLimits: [String: [String: Int]] = [:],
-        devices: DeviceInventory = DeviceInventory(),
+        devices: DRADeviceInventory = DRADeviceInventory(),
         namespaces: [String: Labels] = [:],
         leaders: Set<String> = [],
         missingKinds: Set<ObjectKind> = [],
@@ -115,7 +115,7 @@ package struct Cluster: Hashable, Sendable {
         self.missingKinds = missingKinds
         self.notes = notes.map { ($0, $0.message.description) }.sorted { $0.1 < $1.1 }.map(\.0)
         self.serverVersion = serverVersion
-        cachedTemplateRanges = PodRangesByTemplate(self.pods)
+        cachedTemplateRanges = PodIndexRangesByTemplate(self.pods)
     }
 
     /// Sorts the pods only if needed. A large cluster's pods arrive sorted, and a copy would double the memory.
@@ -165,7 +165,7 @@ package struct Cluster: Hashable, Sendable {
     package func withPods(_ pods: [Pod]) -> Cluster {
         var other = self
         other.pods = Self.inOrder(pods)
-        other.cachedTemplateRanges = PodRangesByTemplate(other.pods)
+        other.cachedTemplateRanges = PodIndexRangesByTemplate(other.pods)
         return other
     }
 
@@ -202,7 +202,7 @@ extension Cluster {
     mutating func limitVolumes(on node: String, _ limits: [String: Int]) {
         volumeLimits[node] = limits.isEmpty ? nil : limits
     }
-    mutating func replace(_ devices: DeviceInventory) { self.devices = devices }
+    mutating func replace(_ devices: DRADeviceInventory) { self.devices = devices }
     mutating func replaceNamespace(_ name: String, labels: Labels) { namespaces[name] = labels }
     mutating func replace(_ workload: Workload) { workloads[workload.id] = workload }
 

@@ -12,7 +12,7 @@ package enum ClusterChange: Hashable, Sendable {
     case volumeGone(ClaimID)
     /// The new volume attach limits of a node, by CSI driver.
     case volumeLimits(node: String, [String: Int])
-    case devices(DeviceInventory)
+    case devices(DRADeviceInventory)
     case namespace(String, labels: Labels)
     case namespaceGone(String)
     /// The nodes that now run the leading controller manager or scheduler.

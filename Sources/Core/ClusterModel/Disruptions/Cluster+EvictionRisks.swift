@@ -25,7 +25,7 @@ package struct EvictionRiskFinder: Sendable {
     /// By namespace: exceeded quotas, which would reject a replacement pod.
     private let exceededQuotas: [String: [QuotaUsage]]
     private let unavailableWebhooks: [UnavailableWebhook]
-    private let unavailableComponents: [UnavailableDrainDependency]
+    private let unavailableComponents: [UnavailableRequiredComponent]
     /// The cluster's volumes, by claim. Only needed to find pods that depend on an unavailable component, so empty if
     /// `unavailableComponents` is empty.
     private let volumes: [ClaimID: Volume]

@@ -3,7 +3,7 @@ package enum EvictionBlockReason: Hashable, Sendable {
     /// The operator waits for this pod, which is not healthy.
     case pod(PodID)
     /// The operator's own controller has no healthy pod.
-    case component(UnavailableDrainDependency)
+    case component(UnavailableRequiredComponent)
 }
 
 extension Cluster {
@@ -13,7 +13,7 @@ extension Cluster {
     /// - Parameter absent: The Kubernetes controllers and operators in the cluster that have no healthy pod.
     package func operatorBlocker(
         of budget: DisruptionBudget,
-        without absent: [UnavailableDrainDependency]
+        without absent: [UnavailableRequiredComponent]
     ) -> EvictionBlockReason? {
         guard let manager = budget.managingOperator else { return nil }
         if let program = absent.first(where: { $0.component.relaxes(budgetsOf: manager.name) }) {

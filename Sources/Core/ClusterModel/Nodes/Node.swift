@@ -2,7 +2,7 @@
 package struct Node: Hashable, Sendable {
     /// The node's fields. The array always has exactly one element, and is used only to get copy-on-write behavior.
     /// Planning copies nodes very often, so a copy must be cheap.
-    private var storage: [NodeStorage]
+    private var storage: [NodeStoredProperties]
 
     package var name: String {
         get { storage[0].name }
@@ -157,7 +157,7 @@ package struct Node: Hashable, Sendable {
         address: String? = nil
     ) {
         storage = [
-            NodeStorage(
+            NodeStoredProperties(
                 name: name,
                 uid: uid,
                 resourceVersion: resourceVersion,
@@ -191,7 +191,7 @@ package struct Node: Hashable, Sendable {
 }
 
 /// The stored properties of a `Node`.
-private struct NodeStorage: Hashable, Sendable {
+private struct NodeStoredProperties: Hashable, Sendable {
     var name: String
     var uid: String
     var resourceVersion: String

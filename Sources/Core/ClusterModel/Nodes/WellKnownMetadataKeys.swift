@@ -33,6 +33,7 @@ package enum WellKnownMetadataKeys {
     ]
 
     private static func isDefinedHere(_ key: String) -> Bool {
-        NodeRoles.isRoleKey(key) || ExternalMaintenance.isMarkerKey(key) || key == "node-role.kubernetes.io/worker"
+        ControlPlaneNodeRoles.isRoleKey(key) || ExternalMaintenance.isMarkerKey(key)
+            || key == "node-role.kubernetes.io/worker"
     }
 }

@@ -8,7 +8,7 @@ package struct PreUpgradeClusterFacts: Hashable, Sendable {
 
     /// The flags and configuration values of Kubernetes components in this cluster that some Kubernetes release removes
     /// or restricts.
-    package var arguments: [ComponentArgument] = []
+    package var arguments: [KubernetesComponentSetting] = []
     /// The nodes whose kubelet arguments were read over SSH.
     package var inspectedNodes: Set<String> = []
     /// The add-ons in the cluster, with one entry for each installed version. Includes only add-ons whose maintainers
@@ -19,7 +19,7 @@ package struct PreUpgradeClusterFacts: Hashable, Sendable {
     package var uses: [String: Set<String>] = [:]
     /// The API versions that some Kubernetes release removes, each with the objects that clients have written in that
     /// API version.
-    package var writtenAPIs: [APIVersion: Set<String>] = [:]
+    package var writtenAPIs: [GroupVersionKind: Set<String>] = [:]
     /// The deprecated APIs that clients have used. Empty unless Evenkeel has fetched this list from the API server.
     package var deprecatedAPIs: [DeprecatedAPI] = []
     /// True if the cluster shows signs of kubeadm.

@@ -22,7 +22,7 @@ extension Cluster {
     ///
     /// Evenkeel's disruption limit for workloads without a PDB counts these groups instead of pods, because evicting
     /// one pod restarts its whole group.
-    package func groups(ledBy leaders: WorkloadID) -> ReplicaCount? {
+    package func groups(ledBy leaders: WorkloadID) -> DisruptionBudgetPodCounts? {
         guard groupLeaders.contains(leaders) else { return nil }
         let members = Set(serviceGroups[leaders] ?? [])
         var healthyPods: [WorkloadID: Int] = [:]
@@ -36,7 +36,7 @@ extension Cluster {
     /// Counts the desired and the fully healthy pod groups of a LeaderWorkerSet. `healthyPods` has the number of
     /// healthy pods of each workload. The workers of each group form a StatefulSet that is named after the group's
     /// leader pod.
-    fileprivate func groups(ledBy leaders: WorkloadID, _ healthyPods: [WorkloadID: Int]) -> ReplicaCount? {
+    fileprivate func groups(ledBy leaders: WorkloadID, _ healthyPods: [WorkloadID: Int]) -> DisruptionBudgetPodCounts? {
         guard groupLeaders.contains(leaders), let wanted = workloads[leaders]?.replicas else { return nil }
         let whole = (0..<wanted).count { number in
             let leader = PodID(namespace: leaders.namespace, name: "\(leaders.name)-\(number)")
@@ -44,23 +44,23 @@ extension Cluster {
             guard pod(leader)?.isHealthy == true, let size = workloads[workers]?.replicas else { return false }
             return healthyPods[workers, default: 0] >= size
         }
-        return ReplicaCount(desired: wanted, healthy: whole, nonTerminating: wanted)
+        return DisruptionBudgetPodCounts(desired: wanted, healthy: whole, nonTerminating: wanted)
     }
 }
 
-extension LiveCluster {
+extension WatchedClusterCache {
     /// The replica counts for the disruption limit that Evenkeel applies to workloads without a PDB. If several
     /// workloads share the limit, their replicas are added up.
-    package func defaultBudgetReplicas(of workload: WorkloadID) -> ReplicaCount {
+    package func defaultBudgetReplicas(of workload: WorkloadID) -> DisruptionBudgetPodCounts {
         if let groups = snapshot.groups(ledBy: snapshot.defaultBudgetOwner(of: workload), healthyPods) { return groups }
         if let members = snapshot.serviceGroups[workload] {
-            return members.reduce(into: ReplicaCount(desired: 0, healthy: 0)) { count, member in
+            return members.reduce(into: DisruptionBudgetPodCounts(desired: 0, healthy: 0)) { count, member in
                 count.desired += expectedPods(of: member)
                 count.healthy += healthyPods[member, default: 0]
                 count.nonTerminating += stayingPods(of: member)
             }
         }
-        return ReplicaCount(
+        return DisruptionBudgetPodCounts(
             desired: expectedPods(of: workload),
             healthy: healthyPods[workload, default: 0],
             nonTerminating: stayingPods(of: workload)

@@ -22,7 +22,7 @@ package struct NodeExplanationDocument: Hashable, Sendable, Encodable {
     private let kind = "Explanation"
     private var node: String
     private var waves: [AssignedWaveEntry]
-    private var findings: [FindingEntry]
+    private var findings: [PlanFileFinding]
     private var passedOver: String?
 
     package init(_ explanation: NodeExplanation) {
@@ -35,7 +35,7 @@ package struct NodeExplanationDocument: Hashable, Sendable, Encodable {
                 earlier: assignment.earlier.map(EarlierWaveEntry.init)
             )
         }
-        findings = explanation.findings.map(FindingEntry.init)
+        findings = explanation.findings.map(PlanFileFinding.init)
         passedOver = explanation.skipReason
     }
 }

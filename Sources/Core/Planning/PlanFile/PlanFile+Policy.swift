@@ -2,9 +2,9 @@ import ClusterModel
 
 /// The `policy` key of a plan file. Counts and percentages are text, and times are whole seconds. A missing key means
 /// no limit.
-struct PolicyEntry: Hashable, Codable {
+struct PlanFilePolicy: Hashable, Codable {
     struct PoolEntry: Hashable, Codable {
-        var selector: LabelSelectorEntry
+        var selector: PlanFileLabelSelector
         var maxOut: String
     }
 
@@ -44,7 +44,7 @@ struct PolicyEntry: Hashable, Codable {
         maxOut = "\(policy.maxOut)"
         perZone = policy.perZone.map { "\($0)" }
         if !policy.pools.isEmpty {
-            pools = policy.pools.map { PoolEntry(selector: LabelSelectorEntry($0.selector), maxOut: "\($0.maxOut)") }
+            pools = policy.pools.map { PoolEntry(selector: PlanFileLabelSelector($0.selector), maxOut: "\($0.maxOut)") }
         }
         oneZoneAtATime = policy.oneZoneAtATime
         defaultBudget = policy.defaultBudget.map { "\($0)" }
@@ -125,7 +125,7 @@ struct PolicyEntry: Hashable, Codable {
     }
 }
 
-extension PolicyEntry.WaiverEntry {
+extension PlanFilePolicy.WaiverEntry {
     fileprivate init(_ waiver: Waiver) {
         rule = waiver.rule.rawValue
         subject = waiver.subject

@@ -2,7 +2,7 @@ import ClusterModel
 
 /// The plan request, as stored under the JSON key `campaign` of a plan file. `purpose` is `upgrade` (with `version` and
 /// optional `via`), `service`, or `replace` (with `node` and optional `with`).
-struct PlanRequestEntry: Hashable, Codable {
+struct PlanFileRequest: Hashable, Codable {
     var purpose: String
     var version: String?
     /// For an upgrade over several minor versions: the patch release to use for each intermediate minor version.
@@ -10,7 +10,7 @@ struct PlanRequestEntry: Hashable, Codable {
     /// If true, workers may skip minor versions during the upgrade, even if their Kubernetes distribution does not
     /// support skipping.
     var skipsMinors: Bool?
-    var selector: LabelSelectorEntry
+    var selector: PlanFileLabelSelector
     var nodes: [String]?
     /// The node to replace. `with` names its replacement.
     var node: String?
@@ -40,7 +40,7 @@ struct PlanRequestEntry: Hashable, Codable {
             self.node = node
             self.with = with
         }
-        selector = LabelSelectorEntry(request.selector)
+        selector = PlanFileLabelSelector(request.selector)
         nodes = request.nodeNames
         skippedNodes = request.skippedNodes.isEmpty ? nil : request.skippedNodes
         deleteNode = request.deletesNode ? true : nil

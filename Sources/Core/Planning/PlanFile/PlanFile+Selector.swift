@@ -1,7 +1,7 @@
 import ClusterModel
 
 /// A label selector in a plan file, in the same format as in Kubernetes.
-struct LabelSelectorEntry: Hashable, Codable {
+struct PlanFileLabelSelector: Hashable, Codable {
     struct RequirementEntry: Hashable, Codable {
         var key: String
         var `operator`: String

@@ -2,7 +2,7 @@ import ClusterModel
 import KubernetesReleases
 
 /// One element of `waves` in a plan file.
-struct WaveEntry: Hashable, Codable {
+struct PlanFileWave: Hashable, Codable {
     struct PodMoveEntry: Hashable, Codable {
         var pod: String
         var from: String
@@ -94,7 +94,7 @@ struct WaveEntry: Hashable, Codable {
 }
 
 /// One element of `findings` in a plan file.
-struct FindingEntry: Hashable, Codable {
+struct PlanFileFinding: Hashable, Codable {
     var rule: String
     var severity: String
     var node: String?

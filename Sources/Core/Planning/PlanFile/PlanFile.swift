@@ -13,13 +13,13 @@ package struct PlanFile: Hashable, Sendable, Codable {
     private var createdAt: Instant
     private var namesReplacedAt: Instant?
     private var nodeUIDs: [String: String]?
-    private var campaign: PlanRequestEntry
-    private var policy: PolicyEntry
+    private var campaign: PlanFileRequest
+    private var policy: PlanFilePolicy
     private var playbook: EmbeddedPlaybook?
-    private var waves: [WaveEntry]
-    private var findings: [FindingEntry]
+    private var waves: [PlanFileWave]
+    private var findings: [PlanFileFinding]
     private var bounds: MinimumPlanCost
-    private var estimate: TimeEstimate?
+    private var estimate: EstimatedDurationRange?
     private var totals: PlanTotals
 
     /// Converts a plan into its JSON form.
@@ -30,11 +30,11 @@ package struct PlanFile: Hashable, Sendable, Codable {
         createdAt = plan.createdAt
         namesReplacedAt = plan.anonymizedAt
         nodeUIDs = plan.nodeUIDs.isEmpty ? nil : plan.nodeUIDs
-        campaign = PlanRequestEntry(plan.request)
-        policy = PolicyEntry(plan.policy)
+        campaign = PlanFileRequest(plan.request)
+        policy = PlanFilePolicy(plan.policy)
         playbook = plan.playbook
-        waves = plan.waves.map { WaveEntry($0, moves: hasMoves ? $0.moves : []) }
-        findings = plan.findings.map(FindingEntry.init)
+        waves = plan.waves.map { PlanFileWave($0, moves: hasMoves ? $0.moves : []) }
+        findings = plan.findings.map(PlanFileFinding.init)
         bounds = plan.bounds
         estimate = plan.estimate
         totals = plan.totals
@@ -68,17 +68,17 @@ package struct PlanFile: Hashable, Sendable, Codable {
         createdAt = try container.decode(Instant.self, forKey: .createdAt)
         namesReplacedAt = try container.decodeIfPresent(Instant.self, forKey: .namesReplacedAt)
         nodeUIDs = try container.decodeIfPresent([String: String].self, forKey: .nodeUIDs)
-        campaign = try container.decode(PlanRequestEntry.self, forKey: .campaign)
-        policy = try container.decode(PolicyEntry.self, forKey: .policy)
+        campaign = try container.decode(PlanFileRequest.self, forKey: .campaign)
+        policy = try container.decode(PlanFilePolicy.self, forKey: .policy)
         playbook = try container.decodeIfPresent(EmbeddedPlaybook.self, forKey: .playbook)
-        waves = try container.decode([WaveEntry].self, forKey: .waves)
-        findings = try container.decodeIfPresent([FindingEntry].self, forKey: .findings) ?? []
+        waves = try container.decode([PlanFileWave].self, forKey: .waves)
+        findings = try container.decodeIfPresent([PlanFileFinding].self, forKey: .findings) ?? []
         // The keys for the lower bounds (such as the minimum number of waves), the time estimate and the totals are
         // optional. A handwritten plan may omit them.
         bounds =
             try container.decodeIfPresent(MinimumPlanCost.self, forKey: .bounds)
             ?? MinimumPlanCost(waves: 0, rounds: 0, evictions: 0)
-        estimate = try container.decodeIfPresent(TimeEstimate.self, forKey: .estimate)
+        estimate = try container.decodeIfPresent(EstimatedDurationRange.self, forKey: .estimate)
         totals =
             try container.decodeIfPresent(PlanTotals.self, forKey: .totals)
             ?? PlanTotals(waves: waves.count, rounds: 0, evictions: 0, nodes: 0)

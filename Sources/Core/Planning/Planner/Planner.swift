@@ -9,7 +9,7 @@ package struct Planner: Sendable {
     private let request: PlanRequest
     private let playbook: EmbeddedPlaybook?
     private let createdAt: Instant
-    private let estimates: DurationEstimates
+    private let estimates: WaveDurationEstimates
     /// The maximum number of strategies to try in the search for waves. In an upgrade over several minor versions, each
     /// version is planned separately and gets this many strategies.
     package var effort = HopPlanner.defaultEffort
@@ -33,7 +33,7 @@ package struct Planner: Sendable {
         request: PlanRequest,
         playbook: EmbeddedPlaybook? = nil,
         createdAt: Instant,
-        estimates: DurationEstimates = DurationEstimates(),
+        estimates: WaveDurationEstimates = WaveDurationEstimates(),
         run: String? = nil
     ) {
         ownCordons = policy.ownCordons(in: cluster)
@@ -177,9 +177,9 @@ private struct UpgradePlanningState {
     var bounds = MinimumPlanCost(waves: 0, rounds: 0, evictions: 0)
     /// The first hop (upgrade to one version) in which some control-plane node could not be upgraded. Later hops add no
     /// waves to the plan, and are only checked for blocking findings.
-    private var blockedHop: BlockedUpgradeStep?
+    private var blockedHop: BlockedVersionStep?
 
-    private struct BlockedUpgradeStep {
+    private struct BlockedVersionStep {
         var version: Version
         /// The control-plane nodes that could not be upgraded.
         var nodes: [String]
@@ -197,7 +197,7 @@ private struct UpgradePlanningState {
         } else {
             // The search has computed lower bounds, such as the minimum number of evictions. They are valid only while
             // all pods are still on their original nodes. So `isFirst` is true only if no earlier wave has moved a pod.
-            let bound = MinimumUpgradeStepCost(part, in: state.cluster, isFirst: waves.allSatisfy(\.moves.isEmpty))
+            let bound = MinimumVersionStepCost(part, in: state.cluster, isFirst: waves.allSatisfy(\.moves.isEmpty))
             for var wave in part.waves {
                 wave.number = waves.count + 1
                 waves.append(wave)
@@ -207,7 +207,7 @@ private struct UpgradePlanningState {
             countCanaries(in: part)
             let planned = Set(part.nodes)
             let left = hop.controlPlane.filter { !planned.contains($0) }
-            blockedHop = left.isEmpty ? nil : BlockedUpgradeStep(version: hop.version, nodes: left)
+            blockedHop = left.isEmpty ? nil : BlockedVersionStep(version: hop.version, nodes: left)
         }
         guard blockedHop != nil else { return }
         // The upgrade to this version is blocked. In the simulated cluster, pretend that it succeeded. Later versions
@@ -254,7 +254,7 @@ private struct UpgradePlanningState {
         bounds.evictions += more.evictions
     }
 
-    private mutating func holdBack(_ hop: UpgradePath.VersionStep, for halt: BlockedUpgradeStep) {
+    private mutating func holdBack(_ hop: UpgradePath.VersionStep, for halt: BlockedVersionStep) {
         guard let first = halt.nodes.first else { return }
         add(
             hop.nodes.filter { $0 != first }.map { name in
@@ -275,7 +275,7 @@ private struct UpgradePlanningState {
 
 /// Lower bounds for the numbers of waves, rounds of evictions, and evictions that the upgrade to one version needs. The
 /// bounds hold wherever the upgrades to earlier versions have moved the pods.
-private struct MinimumUpgradeStepCost {
+private struct MinimumVersionStepCost {
     let bounds: MinimumPlanCost
 
     init(_ part: Plan, in cluster: Cluster, isFirst: Bool) {

@@ -36,7 +36,7 @@ extension PreflightContext {
         var allowsEviction = true
         ledger.forEachLimit(of: index) { limit in
             let budget = ledger.limits[limit]
-            let scaledDown = ReplicaCount(desired: budget.expected - 1, healthy: budget.healthy - 1)
+            let scaledDown = DisruptionBudgetPodCounts(desired: budget.expected - 1, healthy: budget.healthy - 1)
             if scaledDown.spare(under: budget.rule) <= 0 { allowsEviction = false }
         }
         return allowsEviction
@@ -57,7 +57,7 @@ extension PreflightContext {
         let (reusesNames, claimPrefix) = (pod.owner?.reusesNames == true, "\(pod.id.name)-")
         pod.claims.removeAll { reusesNames || $0.hasPrefix(claimPrefix) }
         if cluster.volumes(of: pod).contains(where: \.attachesToOneNode) { return [] }
-        return NodeFilters(cluster.withPods([pod]), isOpen: indexed.isSchedulable).nodes(for: 0)
+        return SchedulerNodeFilters(cluster.withPods([pod]), isOpen: indexed.isSchedulable).nodes(for: 0)
     }
 
     private func hasFreeCapacity(_ node: Int, for pod: Int) -> Bool {

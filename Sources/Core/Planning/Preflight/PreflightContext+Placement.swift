@@ -19,7 +19,7 @@ extension PreflightContext {
         let others = indexed.nodeFilters.nodes(for: pod).lazy.filter { $0 != node }
         if others.isEmpty {
             let spec = indexed.pod(pod)
-            if let (why, fix) = VolumeDiagnosis(indexed, spec, on: node).explanation {
+            if let (why, fix) = VolumePinningDiagnosis(indexed, spec, on: node).explanation {
                 return UnschedulableReason(rule: .volume, why: "can run on no other node: \(why)", fix: fix)
             }
             if let (why, fix) = deletionOfAllNodes(except: node) {

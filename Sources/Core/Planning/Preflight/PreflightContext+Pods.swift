@@ -39,9 +39,9 @@ extension PreflightContext {
     /// - Parameter singlePods: The only pod of each workload.
     func replicatedMembers(among singlePods: [WorkloadID: Int]) -> Set<WorkloadID> {
         if singlePods.isEmpty { return [] }
-        var groups: [Int: [ReplicaGroupKey: Int]] = [:]
+        var groups: [Int: [ReplicatedSystemKey: Int]] = [:]
         for pod in cluster.pods.indices where indexed.flags[pod].contains(.singleReplica) {
-            guard let group = ReplicaGroupKey(cluster.pods[pod], in: cluster) else { continue }
+            guard let group = ReplicatedSystemKey(cluster.pods[pod], in: cluster) else { continue }
             ledger.forEachLimit(of: pod) { if keepsOneMember($0) { groups[$0, default: [:]][group, default: 0] += 1 } }
         }
         return Set(
@@ -49,7 +49,7 @@ extension PreflightContext {
                 var isMember = false
                 ledger.forEachLimit(of: pod) { limit in
                     // Treat the workloads as one replicated system only if all workloads under the PDB are alike (have
-                    // the same `ReplicaGroupKey`). A PDB for a whole namespace may cover unrelated pods.
+                    // the same `ReplicatedSystemKey`). A PDB for a whole namespace may cover unrelated pods.
                     let groupSizes = groups[limit, default: [:]]
                     if groupSizes.count == 1, groupSizes.values.first == ledger.limits[limit].workloads.count {
                         isMember = true
@@ -69,7 +69,7 @@ extension PreflightContext {
 
 /// Identifies a replicated system that consists of several single-pod workloads, such as the instances of a database.
 /// All workloads of one system have the same key.
-private struct ReplicaGroupKey: Hashable {
+private struct ReplicatedSystemKey: Hashable {
     private var kind: String
     private var manager: OwnerReference?
     /// Identifies a group of single-pod workloads behind the same Service, by the first workload of the group. Nil if

@@ -6,7 +6,7 @@ final class PreflightContext {
     let ledger: DisruptionLimitTable
     let request: PlanRequest
     let waivers: ActiveWaivers
-    let estimates: DurationEstimates
+    let estimates: WaveDurationEstimates
     let playbook: EmbeddedPlaybook?
     /// Unfinished maintenance by other controllers or users, by node name.
     let externalMaintenance: [String: ExternalMaintenance]
@@ -18,7 +18,7 @@ final class PreflightContext {
         ledger: DisruptionLimitTable,
         request: PlanRequest,
         waivers: ActiveWaivers,
-        estimates: DurationEstimates,
+        estimates: WaveDurationEstimates,
         playbook: EmbeddedPlaybook?
     ) {
         self.indexed = indexed
@@ -64,7 +64,7 @@ final class PreflightContext {
         return isEvicted ? waitDuration(for: node) : "for \(ResourceQuantityFormatter.text(maintenanceTime(of: node)))"
     }
 
-    private func maintenanceTime(of node: Int) -> TimeEstimate {
+    private func maintenanceTime(of node: Int) -> EstimatedDurationRange {
         estimates.maintenanceByNode[nodeName(node)] ?? estimates.maintenance
     }
 }

@@ -28,13 +28,13 @@ struct PreflightRunner {
         run(NodeReadyCheck(context: context, nodes: nodes))
         run(EtcdMemberRemovalCheck(context: context, nodes: nodes))
         run(ExternalMaintenanceCheck(context: context, nodes: nodes))
-        run(NodeDeletionCheck(context: context, blockedNodes: report.blockedNodes))
+        run(NodeBeingDeletedCheck(context: context, blockedNodes: report.blockedNodes))
         run(NodePluginReadinessCheck(context: context), from: .everything)
         run(VersionSkewCheck(context: context, nodes: nodes))
         // This check is skipped when a run in progress plans its remaining nodes again. At that point, the run's own
         // upgrades have already changed the versions in the cluster.
         run(ReleaseChangesCheck(context: context, nodes: nodes), from: .everything)
-        run(MachineFindingsCheck(context: context, machineFindings: machineFindings, earlier: report))
+        run(PlaybookHostFindingsCheck(context: context, machineFindings: machineFindings, earlier: report))
         run(ControlPlaneQuorumCheck(context: context, nodes: nodes))
         run(DeletedVolumeCheck(context: context, nodes: nodes))
         run(BarePodCheck(context: context, nodes: nodes))
@@ -44,15 +44,15 @@ struct PreflightRunner {
         run(UnknownControllerCheck(context: context, nodes: nodes))
         run(CordonTolerationCheck(context: context, nodes: nodes))
         run(SlowShutdownCheck(context: context, nodes: nodes))
-        run(EvictionRiskCheck(context: context, nodes: nodes))
+        run(UnpredictableReschedulingCheck(context: context, nodes: nodes))
         run(DisruptionBudgetCheck(context: context, nodes: nodes))
-        run(BrokenPodCheck(context: context, nodes: nodes))
+        run(UnhealthyPodWithoutPDBCheck(context: context, nodes: nodes))
         run(UnusedPDBCheck(context: context))
         run(OperatorManagedPDBCheck(context: context, nodes: nodes))
         run(UnschedulablePodCheck(context: context, nodes: nodes))
         run(JobBackoffLimitCheck(context: context, nodes: nodes))
         // This check must be the last one, because it needs all blocking findings about control-plane nodes.
-        run(UpgradeOrderCheck(context: context, earlier: report))
+        run(APIServersFirstCheck(context: context, earlier: report))
     }
 
     /// Runs the checks that need the planned waves. They report the side effects of the waves, and explain why nodes
@@ -64,7 +64,7 @@ struct PreflightRunner {
         let drainOrder = plannedNodes + report.drainableNodes.filter { !planned.contains($0) }
         run(ImageAvailabilityCheck(context: context, drainOrder: drainOrder), from: .everything)
         run(CPUArchitectureCheck(context: context, drainOrder: drainOrder), from: .everything)
-        run(SharedVolumeCheck(context: context, drainOrder: drainOrder), from: .everything)
+        run(SharedReadWriteOnceVolumeCheck(context: context, drainOrder: drainOrder), from: .everything)
         run(HostPathDataCheck(context: context, drainOrder: drainOrder), from: .everything)
         run(UndrainableNodeCheck(context: context, search: search, earlier: report))
         if detail < .everything { return }
@@ -83,7 +83,7 @@ struct PreflightRunner {
         run(PodWaitsForNodeCheck(context: context, search: search, earlierFindings: report.findings))
         run(PreemptionCheck(context: context, draft: search.draft, task: search.end.task))
         run(WorkloadOutageCheck(context: context, draft: search.draft))
-        run(JobEvictionCountCheck(context: context, draft: search.draft))
+        run(CumulativeJobBackoffLimitCheck(context: context, draft: search.draft))
         run(JobTimeoutCheck(context: context, nodes: drained))
         // This check must be the last one. It reports the waivers (accepted findings) that none of the other checks has
         // used.

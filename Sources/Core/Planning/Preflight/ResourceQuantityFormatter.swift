@@ -14,7 +14,7 @@ enum ResourceQuantityFormatter {
     }
 
     /// Formats a time range, such as `2 min to 12 min 30 s`.
-    static func text(_ time: TimeEstimate) -> String {
+    static func text(_ time: EstimatedDurationRange) -> String {
         let (low, high) = (duration(time.low), duration(time.high))
         return low == high ? low : "\(low) to \(high)"
     }

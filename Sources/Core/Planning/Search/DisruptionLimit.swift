@@ -88,14 +88,14 @@ extension DisruptionLimit {
         pods: [Int],
         ended: [Int],
         in cluster: Cluster,
-        without absent: [UnavailableDrainDependency]
+        without absent: [UnavailableRequiredComponent]
     ) {
-        let counts = DisruptionPodCounts(pods, in: cluster)
+        let counts = DisruptionLimitPodCounts(pods, in: cluster)
         name = "\(budget.id)"
         subject = name
         self.budget = budget.id
         rule = budget.rule
-        let count = ReplicaCount(
+        let count = DisruptionBudgetPodCounts(
             desired: budget.rule.usesControllerScale ? counts.desired : pods.count,
             healthy: counts.healthy
         )
@@ -144,7 +144,7 @@ extension DisruptionLimit {
     /// Creates the limit that Evenkeel applies to a workload without a PDB. It acts like a `maxUnavailable` of `share`.
     /// If several workloads share the limit, their replicas are added up.
     init(_ share: CountOrPercent, of workload: WorkloadID, pods: [Int], in cluster: Cluster) {
-        let counts = DisruptionPodCounts(pods, in: cluster)
+        let counts = DisruptionLimitPodCounts(pods, in: cluster)
         name = cluster.defaultBudgetName(of: workload)
         subject = "\(workload.namespace)/\(workload.name)"
         rule = .maxUnavailable(share)
@@ -169,7 +169,11 @@ extension DisruptionLimit {
         unready = counts.unready
         firstUnready = counts.firstUnready
         desired = rule.desiredHealthy(of: expected)
-        let count = ReplicaCount(desired: expected, healthy: healthy, nonTerminating: healthy + counts.broken)
+        let count = DisruptionBudgetPodCounts(
+            desired: expected,
+            healthy: healthy,
+            nonTerminating: healthy + counts.broken
+        )
         allowed = max(0, count.allowed(byDefault: share, leavesBroken: false))
         allowedOnNode = allowed
         if !isShared { allowed = cluster.maxConcurrentEvictions(allowed, of: healthy, like: cluster.pods[pods[0]]) }
@@ -195,7 +199,7 @@ extension DisruptionBudget.ManagingOperator {
 }
 
 /// The pod counts of one disruption limit.
-private struct DisruptionPodCounts {
+private struct DisruptionLimitPodCounts {
     /// The sum of the desired replicas of the pods' controllers. Pods without a controller add nothing to the sum.
     var desired = 0
     var healthy = 0

@@ -10,7 +10,7 @@ package struct HopPlanner: Sendable {
     private let request: PlanRequest
     private let playbook: EmbeddedPlaybook?
     private let createdAt: Instant
-    private let estimates: DurationEstimates
+    private let estimates: WaveDurationEstimates
     /// The maximum number of strategies to try in the search for waves.
     package var effort = HopPlanner.defaultEffort
     /// How much information the plan contains besides its waves.
@@ -39,7 +39,7 @@ package struct HopPlanner: Sendable {
         request: PlanRequest,
         playbook: EmbeddedPlaybook? = nil,
         createdAt: Instant,
-        estimates: DurationEstimates = DurationEstimates()
+        estimates: WaveDurationEstimates = WaveDurationEstimates()
     ) {
         self.cluster = cluster
         self.policy = policy
@@ -87,7 +87,7 @@ package struct HopPlanner: Sendable {
         let settled = Set(planned + draft.unplanned)
         let untriedNodes = task.nodes.filter { !settled.contains($0) }
         preflight.runAfterSearch(WaveSearchOutcome(draft: draft, start: start, end: end, untriedNodes: untriedNodes))
-        let bounds = MinimumCostCalculator(
+        let bounds = MinimumPlanCostCalculator(
             indexed: indexed,
             ledger: ledger,
             task: drainTask(for: planned, indexed),

@@ -26,7 +26,7 @@ extension InitialPodPlacement {
     /// has enough room.
     func podsPendingForCapacity(
         in cluster: Cluster,
-        filters: NodeFilters,
+        filters: SchedulerNodeFilters,
         requests: ResourceAmountMatrix,
         capacity: ResourceAmountMatrix
     ) -> [Int] {

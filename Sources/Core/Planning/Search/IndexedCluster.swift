@@ -22,7 +22,7 @@ final class IndexedCluster: Sendable {
     /// The zone number of each node.
     let zone: [Int]
     let zoneCount: Int
-    let nodeFilters: NodeFilters
+    let nodeFilters: SchedulerNodeFilters
     let relations: InterPodRules
     /// For each pod: what happens after its eviction, such as moving to another node or not being recreated.
     let evictionResult: [PodEvictionOutcome]
@@ -73,7 +73,7 @@ final class IndexedCluster: Sendable {
         let numbers = Dictionary(uniqueKeysWithValues: zip(zones, 0...))
         zone = cluster.nodes.map { numbers[$0.zone ?? ""] ?? 0 }
         zoneCount = zones.count
-        nodeFilters = NodeFilters(cluster, isOpen: isSchedulable)
+        nodeFilters = SchedulerNodeFilters(cluster, isOpen: isSchedulable)
         let relations = InterPodRulesBuilder.relations(of: cluster)
         self.relations = relations
         let scale = capacity.sums().map { $0 > 0 ? Double(cluster.nodes.count) / Double($0) : 0 }
@@ -110,7 +110,7 @@ final class IndexedCluster: Sendable {
         of cluster: Cluster,
         _ waivers: ActiveWaivers,
         _ soleNodeWebhookPods: Set<PodID>,
-        _ filters: NodeFilters,
+        _ filters: SchedulerNodeFilters,
         _ nodeIndex: [String: Int],
         letsPodsWait: Bool
     ) -> [PodEvictionOutcome] {
@@ -123,7 +123,7 @@ final class IndexedCluster: Sendable {
         }
     }
 
-    private static func equivalenceClass(_ requests: ResourceAmountMatrix, _ filters: NodeFilters) -> [Int32] {
+    private static func equivalenceClass(_ requests: ResourceAmountMatrix, _ filters: SchedulerNodeFilters) -> [Int32] {
         var numbers: [[Int64]: Int32] = [:]
         var last: (key: [Int64], number: Int32) = ([], 0)
         return filters.rules.indices.map { pod in

@@ -6,7 +6,7 @@
 ///
 /// Pods with equal rules share one `RuleSet`.
 struct InterPodRules: Sendable {
-    struct DomainCounter: Sendable {
+    struct TopologyDomainCounter: Sendable {
         var domains: Int
         /// This counter has one pod count for each topology domain. `offset` is the position of its first count in the
         /// flat array that all counters share.
@@ -64,7 +64,7 @@ struct InterPodRules: Sendable {
     /// The index of each pod's rule set. 0 means no inter-pod rules.
     let ruleSetOfPod: [Int32]
     let ruleSets: [RuleSet]
-    let counters: [DomainCounter]
+    let counters: [TopologyDomainCounter]
     /// For each topology key and node: the index of the node's domain. -1 if the node lacks that label.
     private let domainOf: [Int32]
     /// Whether a topology spread constraint includes a node. Constraints that include the same nodes share one node
@@ -79,7 +79,7 @@ struct InterPodRules: Sendable {
     init(
         ruleSetOfPod: [Int32],
         ruleSets: [RuleSet],
-        counters: [DomainCounter],
+        counters: [TopologyDomainCounter],
         domains: [TopologyDomains],
         nodeSets: [[Bool]],
         nodes: Int

@@ -9,7 +9,7 @@ struct InterPodRulesBuilder {
     /// For each pod: the index of its entry in `ruleSets`. -1 if the pod has no entry.
     private var slots: [Int]
     private var ruleSets: [InterPodRules.RuleSet] = []
-    private var counters: [InterPodRules.DomainCounter] = []
+    private var counters: [InterPodRules.TopologyDomainCounter] = []
     private var domains: [TopologyDomains] = []
     private var domainNumbers: [String: Int] = [:]
     private var nodeSets: [[Bool]] = []
@@ -91,7 +91,7 @@ struct InterPodRulesBuilder {
     private mutating func addCounter(over domains: Int, eligible: Int = -1, leavesWithNode: Bool = false) -> Int {
         let count = self.domains[domains].count
         counters.append(
-            InterPodRules.DomainCounter(
+            InterPodRules.TopologyDomainCounter(
                 domains: domains,
                 offset: width,
                 width: count,

@@ -4,7 +4,7 @@ struct WaveOptimizer {
     let start: WaveSearchState
     private let controlPlane: [DraftWave]
     private let unplannedControlPlane: [Int]
-    private let bounds: MinimumCostCalculator
+    private let bounds: MinimumPlanCostCalculator
     var generator = SeededRandomGenerator(seed: 42)
     /// How many more assignments of workers to waves the optimizer may simulate before it stops.
     var remainingSteps: Int
@@ -18,7 +18,7 @@ struct WaveOptimizer {
         _ draft: PlanDraft,
         end: WaveSearchState,
         from start: WaveSearchState,
-        bounds: MinimumCostCalculator,
+        bounds: MinimumPlanCostCalculator,
         remainingSteps: Int
     ) {
         self.start = start

@@ -7,7 +7,7 @@ struct WaveSearch {
     private let indexed: IndexedCluster
     private var state: WaveSearchState
     private var pending: [Int]
-    private var ranking: NodeRanking
+    private var ranking: NodeDrainRanking
     private var draft = PlanDraft()
     /// The search gives up when it needs more waves than this.
     private let maxWaves: Int
@@ -20,7 +20,7 @@ struct WaveSearch {
         state = start
         pending = start.task.workers
         draft.strategy = strategy
-        ranking = NodeRanking(start, style: strategy)
+        ranking = NodeDrainRanking(start, style: strategy)
     }
 
     /// Plans all waves: first the control-plane nodes, then the workers.

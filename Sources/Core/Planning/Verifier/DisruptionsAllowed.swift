@@ -47,7 +47,7 @@ extension PlanVerifier {
             let selection = DisruptionBudgetIndex(cluster.budgets)
             var memo = SelectorMatchCache()
             let budgetsOfPod = cluster.mapByTemplate { memo.selecting($0, selection.budgets) }
-            var allCounts = Array(repeating: PodCountsPerLimit(), count: cluster.budgets.count)
+            var allCounts = Array(repeating: PodCountsPerDisruptionLimit(), count: cluster.budgets.count)
             var unprotected: Set<WorkloadID> = []
             for row in cluster.templateRanges {
                 let counts = PodCountsPerTemplate(row, in: cluster)
@@ -103,15 +103,15 @@ extension PlanVerifier {
         private static func defaultBudgetCounts(
             _ ids: Set<WorkloadID>,
             in cluster: Cluster
-        ) -> [(WorkloadID, PodCountsPerLimit)] {
+        ) -> [(WorkloadID, PodCountsPerDisruptionLimit)] {
             let ids = Set(ids.map { cluster.defaultBudgetOwner(of: $0) })
-            var allCounts: [WorkloadID: PodCountsPerLimit] = [:]
+            var allCounts: [WorkloadID: PodCountsPerDisruptionLimit] = [:]
             for row in cluster.templateRanges {
                 guard cluster.pods[row.lowerBound].mayBeReplica, let workload = cluster.pods[row.lowerBound].workload
                 else { continue }
                 let (id, counts) = (cluster.defaultBudgetOwner(of: workload), PodCountsPerTemplate(row, in: cluster))
                 if counts.pods > 0, ids.contains(id) {
-                    allCounts[id, default: PodCountsPerLimit()].add(counts, in: cluster)
+                    allCounts[id, default: PodCountsPerDisruptionLimit()].add(counts, in: cluster)
                 }
             }
             for id in ids {
@@ -162,7 +162,7 @@ private struct PodCountsPerTemplate {
 }
 
 /// Counts of the pods that one disruption limit, such as a PDB, covers.
-private struct PodCountsPerLimit {
+private struct PodCountsPerDisruptionLimit {
     var healthy = 0
     var pods = 0
     var nonTerminating = 0
@@ -221,7 +221,7 @@ private struct PodCountsPerLimit {
 }
 
 extension PlanVerifier.DisruptionsAllowed.BudgetAllowance {
-    fileprivate init(_ budget: DisruptionBudget, _ limitCounts: PodCountsPerLimit) {
+    fileprivate init(_ budget: DisruptionBudget, _ limitCounts: PodCountsPerDisruptionLimit) {
         let expected = budget.rule.usesControllerScale ? limitCounts.expected : limitCounts.pods
         let desired = budget.rule.desiredHealthy(of: expected)
         let isCurrent = budget.status?.isCurrent ?? !(budget.rule.usesControllerScale && limitCounts.isUncountable)
@@ -243,7 +243,7 @@ extension PlanVerifier.DisruptionsAllowed.BudgetAllowance {
     fileprivate mutating func delegateToOperator(
         of budget: DisruptionBudget,
         in cluster: Cluster,
-        without absent: [UnavailableDrainDependency]
+        without absent: [UnavailableRequiredComponent]
     ) {
         guard let manager = budget.managingOperator, manager.condition == nil else { return }
         guard isImpossible || manager.releasesWholeNodes && allowed == 1 else { return }
@@ -258,7 +258,7 @@ extension PlanVerifier.DisruptionsAllowed.BudgetAllowance {
 
     fileprivate init(
         _ workload: WorkloadID,
-        _ limitCounts: PodCountsPerLimit,
+        _ limitCounts: PodCountsPerDisruptionLimit,
         _ budget: CountOrPercent,
         in cluster: Cluster
     ) {

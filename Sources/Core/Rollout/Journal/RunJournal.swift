@@ -4,7 +4,7 @@ package import ClusterModel
 ///
 /// When a call returns, its data is on disk. Only health samples may be written a little later.
 package protocol RunJournal: Sendable {
-    func begin(_ run: RunRecord) async throws
+    func begin(_ run: RunMetadata) async throws
     /// Records that the run is about to execute `effect`.
     func recordIntent(_ effect: RunEffect, run: String, at instant: Instant) async throws
     /// Records an event of the run, such as the outcome of an action.
@@ -14,7 +14,7 @@ package protocol RunJournal: Sendable {
 
     /// Returns all runs, the newest first. Runs that were started on this computer come before runs from other
     /// computers.
-    func runs() async throws -> [RunRecord]
+    func runs() async throws -> [RunMetadata]
     /// Returns the journal events from which Evenkeel on this computer can resume the run, in the order in which they
     /// were written.
     func events(of run: String) async throws -> [RecordedEvent]
@@ -56,7 +56,7 @@ package struct EvictionRequest: Hashable, Sendable {
 }
 
 /// The basic data of a run: its ID, its plan, and who started it when.
-package struct RunRecord: Hashable, Sendable, Codable {
+package struct RunMetadata: Hashable, Sendable, Codable {
     package var id: String
     package var startedAt: Instant
     /// The user who started the run, as `USER@HOST`.
@@ -87,13 +87,13 @@ package struct RecordedEvent: Hashable, Sendable, Codable {
 
 /// A health measurement of a workload or a PDB. The values apply from the sample's time until the next sample.
 package struct RunHealthSample: Hashable, Sendable, Codable {
-    package enum MonitoredObject: Hashable, Sendable, Codable {
+    package enum WorkloadOrPDB: Hashable, Sendable, Codable {
         case workload(WorkloadID)
         case budget(BudgetID)
     }
 
     package var at: Instant
-    package var subject: MonitoredObject
+    package var subject: WorkloadOrPDB
     /// The number of pods that are Ready and not terminating.
     package var healthy: Int
     /// The desired replicas of a workload, or the number of healthy pods that a PDB requires.
@@ -106,7 +106,7 @@ package struct RunHealthSample: Hashable, Sendable, Codable {
 
     package init(
         at: Instant,
-        subject: MonitoredObject,
+        subject: WorkloadOrPDB,
         healthy: Int,
         wanted: Int,
         workloads: [WorkloadID] = [],

@@ -9,12 +9,12 @@ package protocol TransferableRunJournal: RunJournal {
     /// - Parameters:
     ///   - term: the ID of the period in which the other computer executed the run. Nil if that computer stored no ID.
     ///   - instant: the time up to which `events` is complete.
-    func takeOver(_ run: RunRecord, events: [RecordedEvent], from term: String?, until instant: Instant) async throws
+    func takeOver(_ run: RunMetadata, events: [RecordedEvent], from term: String?, until instant: Instant) async throws
 
     /// Records that a run has ended on another computer. This computer executed the run earlier, and then Evenkeel on
     /// the other computer took it over.
     func recordRemoteEnd(
-        _ run: RunRecord,
+        _ run: RunMetadata,
         events: [RecordedEvent],
         of term: String,
         until instant: Instant
@@ -24,5 +24,5 @@ package protocol TransferableRunJournal: RunJournal {
     /// timestamps do not decide the order. Nil if there is no such run.
     ///
     /// Runs that were only imported into the journal are ignored, even if they are newer.
-    func lastRun() async throws -> RunRecord?
+    func lastRun() async throws -> RunMetadata?
 }

@@ -66,7 +66,7 @@ extension RunStateMachine {
         return owned.flatMap { nextEffects(for: $0, in: .abort, &context) }
     }
 
-    func rollBack(_ node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> [RunEffect] {
+    func rollBack(_ node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> [RunEffect] {
         if hasEffectInFlight(node) { return [] }
         if let obstacle = obstacleToReturn(of: node, progress, cluster) {
             return [.record(.leftCordoned(node: node, reason: obstacle))]
@@ -100,7 +100,7 @@ extension RunStateMachine {
     }
 
     /// Returns why an abort cannot uncordon the node. Nil if it can, possibly after undoing its steps.
-    func obstacleToReturn(of node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> String? {
+    func obstacleToReturn(of node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> String? {
         if !spec.returnsNodes, isMaintained(node, progress) { return "it has left service for good" }
         guard let liveNode = cluster.node(node) else { return nil }
         if let reason = pendingSkips[node] { return reason.text }

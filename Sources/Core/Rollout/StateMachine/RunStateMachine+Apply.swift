@@ -210,7 +210,7 @@ extension RunStateMachine {
         if let id = report.machineID { nodes[node]?.machineID = id }
         if let id = report.bootID {
             let (heartbeat, orderedAt) = (cluster?.node(node)?.heartbeat, nodes[node]?.rebootOrderedAt)
-            nodes[node]?.boot = NodeProgress.RebootRecord(
+            nodes[node]?.boot = NodeProgress.LastReboot(
                 id: id,
                 at: instant,
                 heartbeat: heartbeat,

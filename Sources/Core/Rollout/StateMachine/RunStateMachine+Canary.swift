@@ -15,7 +15,7 @@ extension RunStateMachine {
     /// also needed if the waves were planned again without a canary wave.
     ///
     /// - Returns: nil if `wave` may start.
-    func replaceCanary(before wave: Wave, _ cluster: LiveCluster) -> [RunEffect]? {
+    func replaceCanary(before wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect]? {
         guard let size = canarySizes[wave.version], !hasBegun(wave) else { return nil }
         let past = spec.waves.prefix(waveIndex).filter { $0.version == wave.version }.drop { !$0.isCanary }
         let missing = size - past.flatMap(maintainedNodes).count
@@ -42,7 +42,7 @@ extension RunStateMachine {
 
     /// Waits for the end of the soak time, in which the cluster is watched after a canary (test) wave. Returns nil once
     /// that time is over and the cluster is as healthy as before.
-    mutating func soak(until end: Instant, _ cluster: LiveCluster) -> [RunEffect]? {
+    mutating func soak(until end: Instant, _ cluster: WatchedClusterCache) -> [RunEffect]? {
         guard let problem = canaryProblem(in: cluster) else {
             waitingSince = nil
             if now >= end { return nil }
@@ -56,7 +56,7 @@ extension RunStateMachine {
         return [.wake(at: limit + .milliseconds(1))]
     }
 
-    func canaryProblem(in cluster: LiveCluster) -> String? {
+    func canaryProblem(in cluster: WatchedClusterCache) -> String? {
         let canary = spec.waves[..<waveIndex].last.map(maintainedNodes) ?? []
         if spec.returnsNodes, let node = canary.first(where: { cluster.node($0)?.ready != true }) {
             return "\(node) is not Ready"

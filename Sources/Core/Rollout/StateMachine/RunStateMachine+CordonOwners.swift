@@ -74,7 +74,7 @@ extension RunStateMachine {
     /// node until it is cordoned again. If the node is uncordoned a second time, the run skips it.
     ///
     /// - Returns: nil if the node is still cordoned.
-    func cordonAgain(_ node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> [RunEffect]? {
+    func cordonAgain(_ node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> [RunEffect]? {
         guard confirmedCordons.contains(node), cluster.node(node)?.unschedulable == false else { return nil }
         if hasEffectInFlight(node) { return [] }
         if progress.externalUncordons == 0 { return [.cordon(node: node)] }

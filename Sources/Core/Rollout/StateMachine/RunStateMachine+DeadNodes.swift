@@ -4,7 +4,7 @@ import ClusterModel
 extension RunStateMachine {
     /// True if the node's machine was declared powered off and the node is not Ready. A node that becomes Ready again
     /// is drained normally.
-    func isDead(_ node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> Bool {
+    func isDead(_ node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> Bool {
         progress.isPoweredOff && cluster.node(node)?.ready != true
     }
 

@@ -12,7 +12,7 @@ extension RunStateMachine {
 
     /// Breaks a deadlock: PDBs block all drains until a Pending pod starts, but no schedulable node has room for that
     /// pod. Uncordons one of the draining nodes, so that the pod can start on it.
-    mutating func uncordonBlockedNode(in wave: Wave, _ cluster: LiveCluster) -> [RunEffect] {
+    mutating func uncordonBlockedNode(in wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
         let out = wave.nodes.filter { nodes[$0]?.isCordoned == true }
         let isBlocked = !out.isEmpty && out.allSatisfy { waitsForBudgets($0) }
         guard isBlocked, deadlockUncordons < Self.maxDeadlockUncordons, let pod = unschedulablePod(cluster) else {
@@ -38,14 +38,14 @@ extension RunStateMachine {
     }
 
     /// Returns a Pending pod without a node, from a workload that lacks healthy pods.
-    private func unschedulablePod(_ cluster: LiveCluster) -> Pod? {
+    private func unschedulablePod(_ cluster: WatchedClusterCache) -> Pod? {
         let missing = Set(shortfalls(in: cluster, nodesAreOut: true).map(\.workload))
         return cluster.pods(on: "").first { pod in
             pod.phase == .pending && !pod.terminating && pod.workload.map(missing.contains) == true
         }
     }
 
-    private func hasCapacity(_ node: String, for pod: Pod, _ cluster: LiveCluster) -> Bool {
+    private func hasCapacity(_ node: String, for pod: Pod, _ cluster: WatchedClusterCache) -> Bool {
         guard let liveNode = cluster.node(node) else { return false }
         let requested = cluster.pods(on: node).filter { !$0.isFinished }.reduce(ResourceAmounts.zero) {
             $0 + $1.requests

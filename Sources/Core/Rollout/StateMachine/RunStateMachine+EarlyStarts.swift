@@ -16,7 +16,7 @@ extension RunStateMachine {
     /// of nodes that one such search selects for a check on the live cluster.
     private static let maxCandidates = 100
 
-    mutating func earlyStarts(during wave: Wave, _ cluster: LiveCluster) -> [RunEffect] {
+    mutating func earlyStarts(during wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
         guard spec.pace == .eager, !wave.isCanary, hasFreeNodeSlot(cluster),
             !inFlight.contains(where: \.isEarlyStartProof)
         else {
@@ -39,7 +39,7 @@ extension RunStateMachine {
 
     /// Marks an uncordoned node as recovered once each workload that had pods on it has been healthy again. A node does
     /// not have to wait for the other nodes of its wave.
-    mutating func recoveries(in wave: Wave, _ cluster: LiveCluster) -> [RunEffect] {
+    mutating func recoveries(in wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
         let back = wave.nodes.filter { nodes[$0]?.phase == .returned }
         if spec.pace != .eager || back.isEmpty { return [] }
         if now < recoveryDue { return [.wake(at: recoveryDue)] }
@@ -54,7 +54,7 @@ extension RunStateMachine {
     }
 
     /// True if the limit on unavailable nodes allows one more node to start.
-    private mutating func hasFreeNodeSlot(_ cluster: LiveCluster) -> Bool {
+    private mutating func hasFreeNodeSlot(_ cluster: WatchedClusterCache) -> Bool {
         guard let maxOut = spec.maxOut else { return true }
         let ahead = spec.drainAhead.map { MaintenancePolicy.limit($0, of: cluster.nodes.count) } ?? 0
         return nodeCounts().unavailable < MaintenancePolicy.limit(maxOut, of: cluster.nodes.count) + ahead
@@ -63,7 +63,7 @@ extension RunStateMachine {
     /// Returns how many more nodes may start their playbook now, under the limit on nodes in maintenance (`maxOut`).
     /// With the `drainAhead` setting, more nodes than that may be drained. These extra nodes wait until other nodes
     /// finish their maintenance.
-    func freeMaintenanceSlots(_ cluster: LiveCluster) -> Int {
+    func freeMaintenanceSlots(_ cluster: WatchedClusterCache) -> Int {
         guard spec.drainAhead != nil, let maxOut = spec.maxOut else { return .max }
         // Failed nodes do not count toward the limit on nodes in maintenance. No step runs on them, and they may stay
         // cordoned for days.
@@ -126,7 +126,7 @@ extension RunStateMachine {
     ///   that blocks it.
     private func earlyStartCandidates(
         _ waves: ArraySlice<Wave>,
-        _ cluster: LiveCluster
+        _ cluster: WatchedClusterCache
     ) -> (nodes: [String], holds: [String: BudgetPrecheck.BlockingDisruptionLimit]) {
         let slow = spec.expected.slowNodes
         var precheck = spec.waivers.isEmpty ? makePrecheck(for: cluster) : nil
@@ -170,21 +170,21 @@ extension RunStateMachine {
         }
     }
 
-    private func makePrecheck(for cluster: LiveCluster) -> BudgetPrecheck {
+    private func makePrecheck(for cluster: WatchedClusterCache) -> BudgetPrecheck {
         let draining = nodes.filter { [.admitted, .draining].contains($0.value.phase) }.map(\.key)
         return BudgetPrecheck(cluster, defaultBudget: spec.defaultBudget, healthyBefore: baseline, draining: draining)
     }
 
     /// True if the node may start its maintenance before its planned wave. False if the node is deleted, is blocked by
     /// another tool, or already has the target version. The run deals with such a node when its planned wave begins.
-    private func mayStartEarly(_ node: String, _ cluster: LiveCluster) -> Bool {
+    private func mayStartEarly(_ node: String, _ cluster: WatchedClusterCache) -> Bool {
         guard let liveNode = cluster.node(node), !isBlockedExternally(node, cluster) else { return false }
         return wantedVersion.map { !cluster.isExactly(at: $0, liveNode) } ?? true
     }
 
     /// True if a workload has had too few healthy pods for longer than the timeout for its recovery. Until that
     /// workload is healthy again, no node starts its maintenance before its planned wave.
-    private mutating func hasLongShortfall(_ cluster: LiveCluster) -> Bool {
+    private mutating func hasLongShortfall(_ cluster: WatchedClusterCache) -> Bool {
         let missing = shortfalls(in: cluster, nodesAreOut: true).map(\.workload)
         shortfallSince = missing.reduce(into: [:]) { since, workload in
             since[workload] = shortfallSince[workload] ?? now

@@ -19,7 +19,7 @@ extension RunStateMachine {
     /// Skips the wave's nodes that have not started yet, and that a user or another tool has deleted, upgraded or
     /// cordoned. Also skips nodes with the annotation `evenkeel.io/hold`, which asks to keep a node in service. Nil if
     /// there is nothing to skip.
-    func skips(in wave: Wave, _ cluster: LiveCluster) -> [RunEffect]? {
+    func skips(in wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect]? {
         let skips: [RunEffect] = wave.nodes.compactMap { node in
             guard let progress = nodes[node], progress.phase == .pending, !progress.isCordoned else { return nil }
             return reasonToSkip(node, cluster).map { .record(.skipped(node: node, because: $0)) }
@@ -32,7 +32,7 @@ extension RunStateMachine {
         return isOver && inFlight.isEmpty ? [.record(.waveFinished(wave: wave.number))] : nil
     }
 
-    private func reasonToSkip(_ node: String, _ cluster: LiveCluster) -> NodeSkipReason? {
+    private func reasonToSkip(_ node: String, _ cluster: WatchedClusterCache) -> NodeSkipReason? {
         guard let liveNode = cluster.node(node) else { return NodeSkipReason.gone }
         if let wantedVersion, cluster.isExactly(at: wantedVersion, liveNode), liveNode.ready, !liveNode.unschedulable {
             return NodeSkipReason.alreadyAt(version: wantedVersion)
@@ -47,7 +47,7 @@ extension RunStateMachine {
 
     /// Returns an unexpired hold: an annotation such as `evenkeel.io/hold` that asks to keep the node in service. The
     /// annotation can be on the node or on one of its pods.
-    private func activeHold(_ node: Node, _ cluster: LiveCluster) -> ExternalMaintenance? {
+    private func activeHold(_ node: Node, _ cluster: WatchedClusterCache) -> ExternalMaintenance? {
         let holds = [node.externalMaintenance] + cluster.pods(on: node.name).map(\.maintenanceHold)
         return holds.compactMap(\.self).first { $0.state == .holding && !$0.isOver(at: wallTime) }
     }
@@ -55,7 +55,7 @@ extension RunStateMachine {
     /// True if a user or another tool blocks the node's maintenance, with a cordon or with the annotation
     /// `evenkeel.io/hold`. False if the user has told Evenkeel to ignore that block. The run's own cordons do not
     /// count; it recognizes them by an annotation with the run's ID.
-    func isBlockedExternally(_ node: String, _ cluster: LiveCluster) -> Bool {
+    func isBlockedExternally(_ node: String, _ cluster: WatchedClusterCache) -> Bool {
         // A node that is removed permanently is never blocked. It is drained even if another tool has cordoned it, or
         // has set the annotation `evenkeel.io/hold`.
         guard spec.returnsNodes, let liveNode = cluster.node(node) else { return false }
@@ -63,7 +63,7 @@ extension RunStateMachine {
         return (isCordonedByOthers || activeHold(liveNode, cluster) != nil) && !isWaived(node)
     }
 
-    private func hasOtherNodesToMaintain(_ cluster: LiveCluster) -> Bool {
+    private func hasOtherNodesToMaintain(_ cluster: WatchedClusterCache) -> Bool {
         let coming = spec.waves.dropFirst(waveIndex).flatMap(\.nodes)
         return coming.contains { node in
             guard let phase = nodes[node]?.phase, ![.skipped, .failed].contains(phase) else { return false }
@@ -74,7 +74,7 @@ extension RunStateMachine {
     /// Cleans up after a node has failed. If no playbook step has changed the node, uncordons it. Otherwise undoes the
     /// steps first, if each has an undo script and the settings ask for that (`undoesFailures`). In all other cases the
     /// node stays cordoned for inspection.
-    func cleanUpFailedNode(_ node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> [RunEffect] {
+    func cleanUpFailedNode(_ node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> [RunEffect] {
         guard progress.failure?.phase != .returning, progress.remark == nil, !hasEffectInFlight(node) else { return [] }
         if progress.hasFailedInService { return isolate(node, progress, cluster) }
         guard progress.isCordoned else { return [] }
@@ -94,7 +94,7 @@ extension RunStateMachine {
     }
 }
 
-extension LiveCluster {
+extension WatchedClusterCache {
     /// True if the node needs no upgrade to reach `version`. Always false if `version` has no patch number, such as
     /// `1.36`, because a newer patch release may exist.
     func isExactly(at version: Version, _ node: Node) -> Bool {

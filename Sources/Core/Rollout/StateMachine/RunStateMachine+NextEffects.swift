@@ -46,7 +46,7 @@ extension RunStateMachine {
         wave.nodes.contains { nodes[$0]?.isCordoned == true || nodes[$0]?.phase == .admitted }
     }
 
-    mutating func work(on wave: Wave, _ cluster: LiveCluster) -> [RunEffect] {
+    mutating func work(on wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
         let failures = overdue(in: wave)
         if !failures.isEmpty { return failures }
         if isPausedByWindow { return pause(wave, cluster) + [wakeUp(for: wave)] }
@@ -117,7 +117,7 @@ extension RunStateMachine {
     /// If the next wave is not safe either, the cause probably affects the whole cluster, and the run halts.
     private static let maxPostponements = 2
 
-    private func finishWaveIfDone(_ wave: Wave, _ cluster: LiveCluster) -> [RunEffect] {
+    private func finishWaveIfDone(_ wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
         let back = wave.nodes.allSatisfy { isFinished($0) }
         guard back, shortfallAfterWave(in: cluster) == nil, !inFlight.contains(where: \.blocksWaveEnd) else {
             return []
@@ -127,7 +127,7 @@ extension RunStateMachine {
 
     /// Returns a workload that still has too few healthy pods after the wave. Nil if there is none. If the wave's nodes
     /// are removed permanently, pods that can only run on those nodes do not count as missing.
-    func shortfallAfterWave(in cluster: LiveCluster) -> MissingReplicas? {
+    func shortfallAfterWave(in cluster: WatchedClusterCache) -> MissingReplicas? {
         shortfall(in: cluster, nodesAreOut: !spec.returnsNodes)
     }
 
@@ -135,17 +135,17 @@ extension RunStateMachine {
     /// its new replica count is enough.
     ///
     /// - Parameter nodesAreOut: if true, pods that can run only on a cordoned node do not count as missing.
-    func shortfall(in cluster: LiveCluster, nodesAreOut: Bool = false) -> MissingReplicas? {
+    func shortfall(in cluster: WatchedClusterCache, nodesAreOut: Bool = false) -> MissingReplicas? {
         shortfalls(in: cluster, nodesAreOut: nodesAreOut).min { $0.workload < $1.workload }
     }
 
     typealias MissingReplicas = (workload: WorkloadID, healthy: Int, wanted: Int)
 
-    func shortfalls(in cluster: LiveCluster, nodesAreOut: Bool) -> [MissingReplicas] {
+    func shortfalls(in cluster: WatchedClusterCache, nodesAreOut: Bool) -> [MissingReplicas] {
         baseline.keys.compactMap { shortfall(of: $0, in: cluster, nodesAreOut: nodesAreOut) }
     }
 
-    func shortfall(of workload: WorkloadID, in cluster: LiveCluster, nodesAreOut: Bool) -> MissingReplicas? {
+    func shortfall(of workload: WorkloadID, in cluster: WatchedClusterCache, nodesAreOut: Bool) -> MissingReplicas? {
         guard let before = baseline[workload], workload.keepsReplicas else { return nil }
         let waiting = nodesAreOut ? waitingForNode[workload, default: 0] : 0
         let wanted = min(before, cluster.expectedPods(of: workload)) - waiting
@@ -257,14 +257,18 @@ extension RunStateMachine {
         return "\(node): waits until \(work) ended\(limit)"
     }
 
-    private func recordReadiness(of node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> [RunEffect] {
+    private func recordReadiness(
+        of node: String,
+        _ progress: NodeProgress,
+        _ cluster: WatchedClusterCache
+    ) -> [RunEffect] {
         guard spec.returnsNodes, progress.readiness == nil, let liveNode = cluster.node(node) else { return [] }
         let fitness = NodeReadiness(of: liveNode, in: cluster)
         return fitness.isEmpty ? [] : [.record(.readinessRecorded(node: node, readiness: fitness))]
     }
 
     /// Returns the number of unused volumes that are still attached to the node. Nil if there are none.
-    func volumesToDetach(from node: String, _ cluster: LiveCluster) -> Int? {
+    func volumesToDetach(from node: String, _ cluster: WatchedClusterCache) -> Int? {
         guard let liveNode = cluster.node(node), liveNode.ready, liveNode.attachedVolumes > 0 else { return nil }
         return cluster.pods(on: node).allSatisfy(\.claims.isEmpty) ? liveNode.attachedVolumes : nil
     }
@@ -363,7 +367,7 @@ extension RunStateMachine {
 
     /// Returns, by UID, the pods that must count as unavailable although the cluster may still show them as healthy.
     /// These are the pods that this run is evicting, and the pods that stay on a node during its maintenance.
-    private func leavingPods(_ cluster: LiveCluster) -> [String: PodID] {
+    private func leavingPods(_ cluster: WatchedClusterCache) -> [String: PodID] {
         var leaving = podsDownWithNodes(cluster)
         for progress in nodes.values { leaving.merge(progress.leaving) { first, _ in first } }
         for effect in inFlight.nodeEffects {
@@ -375,7 +379,7 @@ extension RunStateMachine {
         return leaving
     }
 
-    private func makeBudgetTracker(_ cluster: LiveCluster) -> AllowedEvictionTracker {
+    private func makeBudgetTracker(_ cluster: WatchedClusterCache) -> AllowedEvictionTracker {
         AllowedEvictionTracker(
             cluster,
             defaultBudget: spec.defaultBudget,
@@ -403,7 +407,7 @@ extension RunStateMachine {
         return [.runStep(node: node, step: progress.stepsDone, rebootedFrom: progress.rebootedFrom)]
     }
 
-    func verify(_ node: String, _ cluster: LiveCluster) -> [RunEffect] {
+    func verify(_ node: String, _ cluster: WatchedClusterCache) -> [RunEffect] {
         guard spec.returnsNodes else { return [.record(.verified(node: node))] }
         // This node failed after its uncordon, so it must be cordoned again. The cordon can still be missing here if
         // Evenkeel crashed right after the failure.
@@ -431,7 +435,7 @@ extension RunStateMachine {
 /// Values that the state machine shares between all nodes of a wave while it decides on their next actions. So each
 /// value is computed only once per decision.
 struct WaveContext {
-    let cluster: LiveCluster
+    let cluster: WatchedClusterCache
     /// True if every node of the wave is cordoned or finished.
     var isFullyCordoned = false
     /// Tracks how many more pods of each workload may be evicted. All nodes of the wave share the tracker, because two
@@ -453,7 +457,7 @@ struct WaveContext {
     /// How many more evictions may start now, under the limit on concurrent evictions. Nil until first computed.
     private var evictionSlots: Int?
 
-    init(_ cluster: LiveCluster) { self.cluster = cluster }
+    init(_ cluster: WatchedClusterCache) { self.cluster = cluster }
 
     /// Returns as many of the pods as the limit for concurrent evictions still allows, and reserves their slots.
     mutating func takeEvictionSlots<Pod>(for pods: [Pod], of count: () -> Int) -> ArraySlice<Pod> {
@@ -463,7 +467,7 @@ struct WaveContext {
         return chosen
     }
 
-    mutating func takeMaintenanceSlot(_ count: (LiveCluster) -> Int) -> Bool {
+    mutating func takeMaintenanceSlot(_ count: (WatchedClusterCache) -> Int) -> Bool {
         let left = maintenanceSlots ?? count(cluster)
         maintenanceSlots = max(0, left - 1)
         return left > 0

@@ -28,7 +28,7 @@ extension RunStateMachine {
 
     /// Records each maintained node on which a regular pod has started by now, which shows that the node works. Applies
     /// only to nodes on which Evenkeel could not create its own test pod.
-    func startedFirstPods(_ cluster: LiveCluster) -> [RunEffect] {
+    func startedFirstPods(_ cluster: WatchedClusterCache) -> [RunEffect] {
         podChecks.unprovenNodes.sorted().compactMap { node in
             guard let progress = nodes[node], let pod = cluster.pods(on: node).first(where: { proves($0, progress) })
             else { return nil }
@@ -54,7 +54,7 @@ extension RunStateMachine {
 
     /// Tracks the first pod that is scheduled to each node after its maintenance and uncordon. Records since when that
     /// pod has been Pending without a network, so that a timeout can detect a broken node.
-    mutating func watchFirstPods(_ cluster: LiveCluster) {
+    mutating func watchFirstPods(_ cluster: WatchedClusterCache) {
         for node in podChecks.unprovenNodes {
             guard [.returned, .recovered].contains(nodes[node]?.phase) else { continue }
             if let pod = podsWithoutNetwork(on: node, cluster).first {
@@ -69,7 +69,7 @@ extension RunStateMachine {
         }
     }
 
-    private func podsWithoutNetwork(on node: String, _ cluster: LiveCluster) -> [Pod] {
+    private func podsWithoutNetwork(on node: String, _ cluster: WatchedClusterCache) -> [Pod] {
         cluster.pods(on: node).filter {
             $0.isEvictable && $0.phase == .pending && !$0.isPendingWithAddress && !$0.isInHostNetwork && !$0.terminating
         }
@@ -109,7 +109,7 @@ extension RunStateMachine {
 
     /// Cordons a node that failed after its uncordon. Evicts the pods that are stuck in Pending on that node, so that
     /// they start elsewhere.
-    func isolate(_ node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> [RunEffect] {
+    func isolate(_ node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> [RunEffect] {
         if !progress.isCordoned { return progress.mayBeCordoned ? [.cordon(node: node)] : [] }
         return podsWithoutNetwork(on: node, cluster)
             .filter { progress.leaving[$0.uid] == nil && progress.refusedSince[$0.uid] == nil }
@@ -118,7 +118,7 @@ extension RunStateMachine {
 
     /// True if a pod is expected to start soon on a maintained node that has not started any pod since its uncordon. If
     /// that pod fails to start, the run learns that the node is broken.
-    func isFirstPodExpected(_ cluster: LiveCluster) -> Bool {
+    func isFirstPodExpected(_ cluster: WatchedClusterCache) -> Bool {
         guard hasUnprovenNodesInService else { return false }
         if !podChecks.firstPods.isEmpty { return true }
         return now < podChecks.lastEviction + Self.schedulingTimeout && hasUnscheduledReplacements(cluster)
@@ -129,7 +129,7 @@ extension RunStateMachine {
     ///
     /// Such a node may be broken, and the next replacement pods should test it. But Kubernetes removes the
     /// `unschedulable` taint only some time after the uncordon. Pods that are evicted earlier would go to other nodes.
-    func reopeningDeadlines(_ cluster: LiveCluster) -> [Instant] {
+    func reopeningDeadlines(_ cluster: WatchedClusterCache) -> [Instant] {
         podChecks.unprovenNodes.compactMap { name in
             guard let progress = nodes[name], [.returned, .recovered].contains(progress.phase),
                 let node = cluster.node(name)
@@ -151,7 +151,7 @@ extension RunStateMachine {
     /// Before the wave, Evenkeel predicted which pods would stay Pending because no other node can take them. Such a
     /// pod still counts here if it can run on the untested node. That node may still have been unschedulable at the
     /// time of the prediction.
-    private func hasUnscheduledReplacements(_ cluster: LiveCluster) -> Bool {
+    private func hasUnscheduledReplacements(_ cluster: WatchedClusterCache) -> Bool {
         let unscheduled = Dictionary(grouping: cluster.pods(on: "").compactMap(\.workload), by: \.self)
         let waitingPods = Dictionary(grouping: podChecks.waitingPods.values.joined(), by: \.workload)
         return shortfalls(in: cluster, nodesAreOut: false).contains { workload, _, wanted in
@@ -163,11 +163,11 @@ extension RunStateMachine {
 
     /// True if the replacement of this pod could test an uncordoned node that has not started any pod since its
     /// maintenance. The pod must use the pod network, and must be able to run on such a node.
-    private func mayTestUnprovenNode(_ pod: Pod, _ cluster: LiveCluster) -> Bool {
+    private func mayTestUnprovenNode(_ pod: Pod, _ cluster: WatchedClusterCache) -> Bool {
         if pod.isInHostNetwork || pod.drainBehavior == .leavesWithNode { return false }
         let requirements = SchedulingRequirements(
             of: pod,
-            images: ImageRequirements(),
+            images: ImageNodeRequirements(),
             volumes: cluster.snapshot.volumes(of: pod)
         )
         return podChecks.unprovenNodes.lazy.compactMap(cluster.node).contains { node in
@@ -201,7 +201,7 @@ struct LastReplicaGuard {
     /// Counts the healthy pods of each workload, without the pods that are being evicted.
     ///
     /// - Parameter leaving: the pods that the run has evicted, by UID. The cluster may still show them as healthy.
-    init(_ cluster: LiveCluster, leaving: [String: PodID]) {
+    init(_ cluster: WatchedClusterCache, leaving: [String: PodID]) {
         healthy = cluster.healthyPods
         for (uid, id) in leaving {
             if let pod = cluster.pod(id), pod.uid == uid { count(evictionOf: pod) }

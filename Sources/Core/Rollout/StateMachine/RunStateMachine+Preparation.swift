@@ -8,7 +8,7 @@ extension RunStateMachine {
     private static let maxConcurrentPreparations = 16
 
     /// Returns the effects that prepare the next nodes. Nil if all remaining nodes are prepared.
-    func preparation(_ cluster: LiveCluster) -> [RunEffect]? {
+    func preparation(_ cluster: WatchedClusterCache) -> [RunEffect]? {
         if spec.nodesToPrepare.isEmpty { return nil }
         // List each node only once. In an upgrade through several versions, a node appears in more than one wave.
         var seen: Set<String> = []

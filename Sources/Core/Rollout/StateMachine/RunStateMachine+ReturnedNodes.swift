@@ -58,7 +58,7 @@ extension RunStateMachine {
     }
 
     /// Returns the effects to perform while a maintained node may be broken. Nil if the run may continue as planned.
-    mutating func awaitReturnedNodes(_ cluster: LiveCluster) -> [RunEffect]? {
+    mutating func awaitReturnedNodes(_ cluster: WatchedClusterCache) -> [RunEffect]? {
         let started = startedFirstPods(cluster)
         if !started.isEmpty { return started }
         watchFirstPods(cluster)

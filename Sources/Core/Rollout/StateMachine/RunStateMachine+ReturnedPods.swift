@@ -102,7 +102,7 @@ extension RunStateMachine {
 
     /// Returns, by UID, the pods that tolerate the cordon and have stayed on nodes in maintenance. These pods count as
     /// unavailable, although the cluster may still show them as healthy.
-    func podsDownWithNodes(_ cluster: LiveCluster) -> [String: PodID] {
+    func podsDownWithNodes(_ cluster: WatchedClusterCache) -> [String: PodID] {
         var pods: [String: PodID] = [:]
         for (node, progress) in nodes where progress.isCordoned {
             guard [.inMaintenance, .verifying, .returning].contains(progress.phase) else { continue }

@@ -19,7 +19,7 @@ extension RunStateMachine {
         }
     }
 
-    private func timeoutReason(of node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> String? {
+    private func timeoutReason(of node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> String? {
         switch progress.phase {
         case .admitted, .draining:
             if now > drainDeadline(progress) { return drainTimeoutReason(on: node, progress) }

@@ -90,7 +90,8 @@ extension RunStateMachine {
         inFlight.nodeEffects.compactMap { if case .prepare(let node) = $0 { node } else { nil } }.sorted()
     }
 
-    private func drainWait(_ node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> WaitDescription {
+    private func drainWait(_ node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> WaitDescription
+    {
         let deadline = drainDeadline(progress)
         func wait(_ reason: String, since: Instant? = nil) -> WaitDescription {
             WaitDescription(reason, since: since ?? progress.since, until: deadline)
@@ -124,7 +125,7 @@ extension RunStateMachine {
     }
 
     /// Describes why the drain cannot evict this pod at the moment.
-    private func obstacle(to pod: Pod, _ progress: NodeProgress, _ cluster: LiveCluster) -> String {
+    private func obstacle(to pod: Pod, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> String {
         if pod.isBatch, let end = jobDeadline(for: progress), now < end {
             return "\(pod.id) belongs to a Job, which may run for another \(DurationFormatter.text(end.since(now)))"
         }
@@ -135,7 +136,11 @@ extension RunStateMachine {
 
     /// Returns what an uncordoned node waits for. The node is done once the workloads that had pods on it are healthy
     /// again.
-    private func returnedWait(_ node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> WaitDescription? {
+    private func returnedWait(
+        _ node: String,
+        _ progress: NodeProgress,
+        _ cluster: WatchedClusterCache
+    ) -> WaitDescription? {
         if let since = notReadySince[node] { return WaitDescription("not Ready again", since: since) }
         let workloads = workloadsToRecover[node] ?? []
         let missing = workloads.sorted().lazy.compactMap {

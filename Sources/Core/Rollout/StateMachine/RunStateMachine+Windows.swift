@@ -5,7 +5,7 @@ import Planning
 extension RunStateMachine {
     /// Returns the actions with which the run waits until a maintenance window allows the wave. Nil if the wave may
     /// start now.
-    mutating func awaitWindow(for wave: Wave, _ cluster: LiveCluster) -> [RunEffect]? {
+    mutating func awaitWindow(for wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect]? {
         awaitedWindowStart = nil
         if spec.startsNoWave { return haltUntilWindow(wave, "wave \(wave.number) does not start now") }
         guard !spec.windows.isAlwaysOpen else { return nil }
@@ -38,7 +38,7 @@ extension RunStateMachine {
     /// When the run is resumed, it checks the nodes of the canary wave again.
     ///
     /// - Returns: nil if the run may keep watching until `end`.
-    func haltInSoak(until end: Instant, _ wave: Wave, _ cluster: LiveCluster) -> [RunEffect]? {
+    func haltInSoak(until end: Instant, _ wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect]? {
         guard spec.isUnattended, now < end, canaryProblem(in: cluster) == nil else { return nil }
         let endsInWindow = spec.windows.isAlwaysOpen || spec.windows.closing(after: now).map { end < $0 } == true
         if endsInWindow, !spec.startsNoWave { return nil }
@@ -57,7 +57,7 @@ extension RunStateMachine {
     }
 
     /// Estimates the maximum duration of the wave, from earlier runs and from the pods that are on its nodes now.
-    private func expectedTime(of wave: Wave, _ cluster: LiveCluster) -> Duration {
+    private func expectedTime(of wave: Wave, _ cluster: WatchedClusterCache) -> Duration {
         let pods = wave.nodes.flatMap { cluster.pods(on: $0) }
         let maintenanceTimes = wave.nodes.map { spec.expected.maintenanceByNode[$0] ?? spec.expected.maintenance }
         var time = (maintenanceTimes.max() ?? spec.expected.maintenance) + spec.expected.round * max(1, wave.rounds)
@@ -83,7 +83,7 @@ extension RunStateMachine {
 
     /// Pauses the wave until the next maintenance window. Uncordons the nodes that are finished, and the nodes that no
     /// playbook step has changed. The other nodes stop after their current step.
-    func pause(_ wave: Wave, _ cluster: LiveCluster) -> [RunEffect] {
+    func pause(_ wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
         var context: WaveContext? = WaveContext(cluster)
         let effects = wave.nodes.flatMap { nextEffects(for: $0, in: .pause, &context) }
         guard isAdmitted || spec.isUnattended, !wave.nodes.allSatisfy({ isFinished($0) }),

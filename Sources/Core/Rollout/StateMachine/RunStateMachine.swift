@@ -57,7 +57,7 @@ package struct RunStateMachine: Sendable {
 
     /// The live state of the cluster. Nil before the first snapshot, and while the watch on the cluster is down. Not
     /// restored from the journal.
-    package internal(set) var cluster: LiveCluster?
+    package internal(set) var cluster: WatchedClusterCache?
     /// The start of the maintenance window that the current wave waits for; nil if it waits for none. Not restored from
     /// the journal.
     var awaitedWindowStart: Instant?

@@ -22,7 +22,7 @@ package struct MaintenanceWindow: Hashable, Sendable {
     }
 
     /// One occurrence of the window. The end is exclusive.
-    package struct Span: Hashable, Sendable {
+    package struct Occurrence: Hashable, Sendable {
         package var start: Instant
         package var end: Instant
 
@@ -33,12 +33,12 @@ package struct MaintenanceWindow: Hashable, Sendable {
     }
 
     /// Returns the occurrences of the window in order, from the day before `instant` to two weeks after it.
-    func spans(around instant: Instant) -> [Span] {
+    func spans(around instant: Instant) -> [Occurrence] {
         let today = zone.local(at: instant).floored(by: 86_400)
         return (today - 1...today + 14).compactMap(span)
     }
 
-    private func span(onDay day: Int64) -> Span? {
+    private func span(onDay day: Int64) -> Occurrence? {
         // 1970-01-01 was a Thursday.
         let weekday = Int(((day + 4) % 7 + 7) % 7)
         guard days.contains(weekday) else { return nil }
@@ -46,7 +46,7 @@ package struct MaintenanceWindow: Hashable, Sendable {
         let length = end > start ? end : end + 1440
         let opens = zone.lastInstant(atLocal: midnight + Int64(start) * 60)
         let closes = zone.firstInstant(atLocal: midnight + Int64(length) * 60)
-        return closes > opens ? Span(start: opens, end: closes) : nil
+        return closes > opens ? Occurrence(start: opens, end: closes) : nil
     }
 }
 
@@ -94,7 +94,7 @@ package struct MaintenanceWindowSchedule: Hashable, Sendable {
 
     private var zone: TimeZoneTable { windows.first?.zone ?? .utc }
 
-    private func openings(around now: Instant) -> [MaintenanceWindow.Span] {
+    private func openings(around now: Instant) -> [MaintenanceWindow.Occurrence] {
         let spans = windows.flatMap { $0.spans(around: now) }.sorted { ($0.start, $0.end) < ($1.start, $1.end) }
         return spans.reduce(into: []) { merged, span in
             if let last = merged.last, span.start <= last.end {

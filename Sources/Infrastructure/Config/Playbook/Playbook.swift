@@ -7,11 +7,11 @@ package struct Playbook: Codable, Hashable, Sendable {
     /// A script that decides whether a node needs maintenance: exit code 0 means yes, 1 means no. Nil if every node
     /// needs it.
     package var needed: String?
-    package var stages: [RoleSpecificSteps]
+    package var stages: [StepsForNodeRoles]
     /// How long a node may take to come back from a reboot.
     package var rebootTimeout: Duration
     /// The only nodes that the playbook may run on. Nil allows all nodes.
-    package var nodes: [PlaybookNodeName]?
+    package var nodes: [NodeNameWithLocation]?
     /// True if the playbook needs the target version of an upgrade with its patch number: `1.36.2`, not `1.36`. In an
     /// upgrade through several minor versions, this applies to each of them.
     package var needsPatch: Bool
@@ -28,9 +28,9 @@ package struct Playbook: Codable, Hashable, Sendable {
         description: String = "",
         inputs: [PlaybookInput] = [],
         needed: String? = nil,
-        stages: [RoleSpecificSteps],
+        stages: [StepsForNodeRoles],
         rebootTimeout: Duration = defaultRebootTimeout,
-        nodes: [PlaybookNodeName]? = nil,
+        nodes: [NodeNameWithLocation]? = nil,
         needsPatch: Bool = false,
         file: String = ""
     ) {
@@ -88,7 +88,7 @@ package struct Playbook: Codable, Hashable, Sendable {
 }
 
 /// The steps of a playbook for a set of node roles.
-package struct RoleSpecificSteps: Codable, Hashable, Sendable {
+package struct StepsForNodeRoles: Codable, Hashable, Sendable {
     package var roles: Set<PlaybookNodeRole>
     /// Read-only checks. They run in `plan --ssh`, and at the start of a run.
     package var preflight: [PlaybookStep]
@@ -111,7 +111,7 @@ package struct RoleSpecificSteps: Codable, Hashable, Sendable {
 }
 
 /// A node name in a playbook, with its line and column.
-package struct PlaybookNodeName: Codable, Hashable, Sendable {
+package struct NodeNameWithLocation: Codable, Hashable, Sendable {
     package var name: String
     package var line: Int
     package var column: Int

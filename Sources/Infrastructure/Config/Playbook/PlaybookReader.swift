@@ -34,7 +34,7 @@ struct PlaybookReader {
 
     /// A stage (the steps for a set of node roles), with the YAML position of each entry of its `prepare` and `steps`.
     /// Error messages use the positions.
-    private typealias LocatedStepsForRoles = (stage: RoleSpecificSteps, places: [YAMLValueWithLocation])
+    private typealias LocatedStepsForRoles = (stage: StepsForNodeRoles, places: [YAMLValueWithLocation])
 
     func read(_ text: String) throws(YAMLValidationError) -> Playbook {
         let report = YAMLDiagnosticCollector(file: file, emptyValue: .refused)
@@ -97,16 +97,16 @@ struct PlaybookReader {
         return name
     }
 
-    private static func nodeNames(_ node: YAMLValueWithLocation) -> [PlaybookNodeName]? {
+    private static func nodeNames(_ node: YAMLValueWithLocation) -> [NodeNameWithLocation]? {
         guard let items = node.items(of: "node names") else { return nil }
         guard !items.isEmpty else {
             return node.reportProblem("names no node", fix: "take the key out to allow every node")
         }
-        var names: [PlaybookNodeName] = []
+        var names: [NodeNameWithLocation] = []
         for item in items {
             guard let name = item.singleLine("the node's name") else { continue }
             if names.contains(where: { $0.name == name }) { item.reportProblem("node `\(name)` is named twice") }
-            names.append(PlaybookNodeName(name: name, line: item.line, column: item.column))
+            names.append(NodeNameWithLocation(name: name, line: item.line, column: item.column))
         }
         return names
     }
@@ -131,13 +131,13 @@ struct PlaybookReader {
             stages = items.compactMap { stage($0, reader) }
         case (false, true):
             guard let steps = document["steps"].flatMap(reader.steps) else { return nil }
-            stages = [(RoleSpecificSteps(steps: steps.map(\.step)), steps.map(\.name))]
+            stages = [(StepsForNodeRoles(steps: steps.map(\.step)), steps.map(\.name))]
         }
         if let prepare = document["prepare"].flatMap(reader.preparations) {
-            stages.insert((RoleSpecificSteps(prepare: prepare.map(\.step)), prepare.map(\.name)), at: 0)
+            stages.insert((StepsForNodeRoles(prepare: prepare.map(\.step)), prepare.map(\.name)), at: 0)
         }
         if let preflight = document["preflight"].flatMap(reader.preflight) {
-            stages.insert((RoleSpecificSteps(preflight: preflight), []), at: 0)
+            stages.insert((StepsForNodeRoles(preflight: preflight), []), at: 0)
         }
         return stages
     }
@@ -153,7 +153,7 @@ struct PlaybookReader {
             ? stage["steps"].map(reader.steps) ?? [] : stage.required("steps").flatMap(reader.steps)
         guard let roles, let steps else { return nil }
         return (
-            RoleSpecificSteps(
+            StepsForNodeRoles(
                 roles: roles,
                 preflight: preflight,
                 prepare: prepare.map(\.step),
@@ -196,14 +196,14 @@ struct PlaybookReader {
         guard let declared = node.mapping(of: "a name for each input") else { return nil }
         return declared.entries.compactMap { entry in
             let name = entry.name
-            guard PlaybookEnvironment.isIdentifier(name) else {
+            guard ScriptEnvironmentVariables.isIdentifier(name) else {
                 let fix = "use letters, digits and `_`, and no digit first"
                 return entry.key.reportProblem("`\(name)` is no name for an environment variable", fix: fix)
             }
-            guard !PlaybookEnvironment.names.contains(name) else {
+            guard !ScriptEnvironmentVariables.names.contains(name) else {
                 return entry.key.reportProblem("`\(name)` is set by Evenkeel itself", fix: "choose another name")
             }
-            guard !PlaybookEnvironment.isReserved(name) else {
+            guard !ScriptEnvironmentVariables.isReserved(name) else {
                 return entry.key.reportProblem("`\(name)` has a meaning for the shell", fix: "choose another name")
             }
             return entry.value.isNull ? PlaybookInput(name: name) : input(name, entry.value)

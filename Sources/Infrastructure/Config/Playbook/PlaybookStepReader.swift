@@ -11,7 +11,7 @@ final class PlaybookStepReader {
     /// - Parameter inputs: the parameters that the playbook declares. The paths of uploads may use them as variables.
     init(inputs: [PlaybookInput], includes: PlaybookIncludeResolver) {
         self.includes = includes
-        uploads = PlaybookUploadReader(variables: PlaybookEnvironment.names + inputs.map(\.name))
+        uploads = PlaybookUploadReader(variables: ScriptEnvironmentVariables.names + inputs.map(\.name))
     }
 
     /// Parses a list of steps. Returns each with the YAML position of its name.
@@ -42,7 +42,7 @@ final class PlaybookStepReader {
         guard let node = keys["include"], let content = includes.content(node) else { return nil }
         guard case .playbook(let other) = content, other.needed == nil, other.nodes == nil,
             other.requires == PlaybookRequirements(),
-            other.stages.allSatisfy({ $0 == RoleSpecificSteps(steps: $0.steps) })
+            other.stages.allSatisfy({ $0 == StepsForNodeRoles(steps: $0.steps) })
         else {
             return node.reportProblem(
                 "only a file with `steps`, `inputs` and functions can be included among steps",

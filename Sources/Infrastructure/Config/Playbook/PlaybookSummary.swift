@@ -31,7 +31,7 @@ package struct PlaybookSummary: Encodable, Sendable {
         var become: Bool
     }
 
-    struct RoleSteps: Encodable, Sendable {
+    struct NodeRoleSteps: Encodable, Sendable {
         var role: String
         var preflight: [Step]
         /// Steps that run before any node is drained.
@@ -50,7 +50,7 @@ package struct PlaybookSummary: Encodable, Sendable {
     /// The script that decides whether a node needs maintenance.
     var needed: String?
     var rebootTimeout: String
-    var roles: [RoleSteps]
+    var roles: [NodeRoleSteps]
 
     /// Creates the printable summary of a playbook.
     ///
@@ -73,7 +73,7 @@ package struct PlaybookSummary: Encodable, Sendable {
             )
         }
         roles = wanted.map { role in
-            RoleSteps(
+            NodeRoleSteps(
                 role: role.rawValue,
                 preflight: playbook.preflight(for: role).map(Step.init),
                 prepare: playbook.preparations(for: role).map(Step.init),
@@ -136,7 +136,7 @@ extension PlaybookSummary {
     /// Formats one section of the playbook, such as its preparation steps. If several node roles have the same steps,
     /// the steps appear once, with the names of all these roles. Returns no lines for a section that has a title but no
     /// steps.
-    private func section(_ title: String?, _ steps: KeyPath<RoleSteps, [Step]>, _ withScripts: Bool) -> [String] {
+    private func section(_ title: String?, _ steps: KeyPath<NodeRoleSteps, [Step]>, _ withScripts: Bool) -> [String] {
         if title != nil, roles.allSatisfy({ $0[keyPath: steps].isEmpty }) { return [] }
         var lines = title.map { ["", "\($0):"] } ?? []
         for group in groups(by: steps) {
@@ -149,7 +149,7 @@ extension PlaybookSummary {
         return lines
     }
 
-    private func groups(by steps: KeyPath<RoleSteps, [Step]>) -> [(names: [String], steps: [Step])] {
+    private func groups(by steps: KeyPath<NodeRoleSteps, [Step]>) -> [(names: [String], steps: [Step])] {
         roles.reduce(into: []) { groups, role in
             if let index = groups.firstIndex(where: { $0.steps == role[keyPath: steps] }) {
                 groups[index].names.append(role.role)

@@ -41,7 +41,7 @@ package struct PlaybookPathTemplate: Codable, Hashable, Sendable, ExpressibleByS
             let after = rest[start.upperBound...]
             guard let end = after.firstIndex(of: "}") else { return nil }
             let name = String(after[..<end])
-            guard PlaybookEnvironment.isIdentifier(name) else { return nil }
+            guard ScriptEnvironmentVariables.isIdentifier(name) else { return nil }
             names.append(name)
             rest = after[after.index(after: end)...]
         }

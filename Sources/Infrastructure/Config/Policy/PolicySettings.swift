@@ -18,7 +18,7 @@ package struct PolicySettings: Hashable, Sendable {
     }
 
     /// A group of nodes, chosen by a label selector, and how many of them may be out of service at once.
-    package struct NodePoolLimit: Hashable, Sendable {
+    package struct PoolMaxUnavailableSetting: Hashable, Sendable {
         package var selector: LabelSelector
         package var maxOut: CountOrPercent
 
@@ -41,7 +41,7 @@ package struct PolicySettings: Hashable, Sendable {
     }
 
     /// How a drain handles the pods of Jobs.
-    package enum JobHandling: Hashable, Sendable {
+    package enum JobPodDrainPolicy: Hashable, Sendable {
         case evict
         case wait(upTo: Duration)
         /// Pods of Jobs are never evicted.
@@ -87,11 +87,11 @@ package struct PolicySettings: Hashable, Sendable {
     package var maxOut = CountOrPercent.count(1)
     /// How many nodes of one zone may be out of service at once. Nil sets no limit.
     package var perZone: CountOrPercent?
-    package var pools: [NodePoolLimit] = []
+    package var pools: [PoolMaxUnavailableSetting] = []
     package var oneZoneAtATime = false
     package var defaultBudget = DefaultDisruptionBudget.maxUnavailable(.count(1))
     package var canary: Canary?
-    package var jobs = JobHandling.evict
+    package var jobs = JobPodDrainPolicy.evict
     /// The names of nodes to skip.
     package var skip: [String] = []
     /// If true, nodes that still await maintenance get a `PreferNoSchedule` taint, so that evicted pods move to other

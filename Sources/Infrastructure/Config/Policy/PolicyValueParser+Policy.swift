@@ -44,7 +44,7 @@ extension PolicyValueParser<PolicySettings.DefaultDisruptionBudget> {
     private static let zeroMeans = "no pod without a budget of its own could ever be evicted"
 }
 
-extension PolicyValueParser<[PolicySettings.NodePoolLimit]> {
+extension PolicyValueParser<[PolicySettings.PoolMaxUnavailableSetting]> {
     /// Parses the limits for node pools: how many nodes with a certain label may be out of service at once. A limit
     /// from the command line replaces the limit with the same label selector in the settings file.
     static let pools = Self(
@@ -56,16 +56,16 @@ extension PolicyValueParser<[PolicySettings.NodePoolLimit]> {
         }
     )
 
-    private static func pool(at node: YAMLValueWithLocation) -> PolicySettings.NodePoolLimit? {
+    private static func pool(at node: YAMLValueWithLocation) -> PolicySettings.PoolMaxUnavailableSetting? {
         guard let keys = node.mapping(keys: SettingsSection.pool.keys) else { return nil }
         let selector = keys.required("label").flatMap { $0.selector() }
         let maxOut = keys.required("maxOut").flatMap(PolicyValueParser<CountOrPercent>.nodeLimit.read)
         guard let selector, let maxOut else { return nil }
-        return PolicySettings.NodePoolLimit(selector: selector, maxOut: maxOut)
+        return PolicySettings.PoolMaxUnavailableSetting(selector: selector, maxOut: maxOut)
     }
 
     /// Parses `SELECTOR=N` or `SELECTOR=N%`. The selector may itself contain equals signs.
-    private static func pool(typed text: String) throws -> PolicySettings.NodePoolLimit {
+    private static func pool(typed text: String) throws -> PolicySettings.PoolMaxUnavailableSetting {
         guard let sign = text.lastIndex(of: "="), sign > text.startIndex else {
             throw InvalidOptionValueError("write it as SELECTOR=N or SELECTOR=N%, for example pool=gpu=1")
         }
@@ -75,7 +75,7 @@ extension PolicyValueParser<[PolicySettings.NodePoolLimit]> {
             )
         }
         let limit = try CountOrPercent(nodeLimit: String(text[text.index(after: sign)...]))
-        return PolicySettings.NodePoolLimit(selector: selector, maxOut: limit)
+        return PolicySettings.PoolMaxUnavailableSetting(selector: selector, maxOut: limit)
     }
 }
 
@@ -107,7 +107,7 @@ extension PolicyValueParser<PolicySettings.Canary?> {
     )
 }
 
-extension PolicyValueParser<PolicySettings.JobHandling> {
+extension PolicyValueParser<PolicySettings.JobPodDrainPolicy> {
     static let jobs = Self(
         read: { node in
             node.scalarText.flatMap { Value($0) }

@@ -10,7 +10,7 @@ package struct HookSettings: Hashable, Sendable {
         case heartbeat
     }
 
-    package enum Target: Hashable, Sendable {
+    package enum DeliveryMethod: Hashable, Sendable {
         /// A URL that receives each event as JSON, in a POST request.
         case webhook(String)
         /// A `/bin/sh` command that receives each event as JSON on its standard input.
@@ -18,18 +18,18 @@ package struct HookSettings: Hashable, Sendable {
     }
 
     package var triggers: Set<Trigger>
-    package var target: Target
+    package var target: DeliveryMethod
     /// A template for the JSON message, for a receiver that expects its own format. If nil, Evenkeel's standard format
     /// is sent.
-    package var body: HookTemplate?
+    package var body: HookPayloadTemplate?
     /// The timeout for one attempt to deliver a notification.
     package var timeout: Duration
     package var retries: Int
 
     package init(
         triggers: Set<Trigger>,
-        target: Target,
-        body: HookTemplate? = nil,
+        target: DeliveryMethod,
+        body: HookPayloadTemplate? = nil,
         timeout: Duration = .seconds(10),
         retries: Int = 3
     ) {

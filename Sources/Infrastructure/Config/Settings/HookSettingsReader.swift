@@ -3,8 +3,10 @@ enum HookSettingsReader {
     static func hook(_ node: YAMLValueWithLocation) -> HookSettings? {
         guard let keys = node.mapping(keys: SettingsSection.hook.keys) else { return nil }
         let triggers = keys.required("on")?.choices(of: "moments", HookSettings.Trigger.self)
-        let webhook = keys["webhook"].flatMap(HealthGateSettingsReader.url).map { HookSettings.Target.webhook($0) }
-        let command = keys["command"]?.text().map { HookSettings.Target.command($0) }
+        let webhook = keys["webhook"].flatMap(HealthGateSettingsReader.url).map {
+            HookSettings.DeliveryMethod.webhook($0)
+        }
+        let command = keys["command"]?.text().map { HookSettings.DeliveryMethod.command($0) }
         guard let triggers, let target = webhook ?? command, webhook == nil || command == nil else {
             return triggers == nil ? nil : node.reportProblem("a hook has either `webhook` or `command`")
         }
@@ -19,7 +21,7 @@ enum HookSettingsReader {
     }
 
     /// Parses the template for the JSON body of a notification. Nil if any part of the template is invalid.
-    private static func template(_ node: YAMLValueWithLocation) -> HookTemplate? {
+    private static func template(_ node: YAMLValueWithLocation) -> HookPayloadTemplate? {
         if node.isList {
             let items = node.items(of: "values")?.map(template) ?? []
             return items.contains(nil) ? nil : .list(items.compactMap(\.self))
@@ -28,7 +30,7 @@ enum HookSettingsReader {
         return scalar(node)
     }
 
-    private static func object(_ node: YAMLValueWithLocation) -> HookTemplate? {
+    private static func object(_ node: YAMLValueWithLocation) -> HookPayloadTemplate? {
         if node.hasMappingAsKey {
             return node.reportProblem("YAML takes `{{…}}` for a mapping here", fix: "put the text in quotes")
         }
@@ -40,7 +42,7 @@ enum HookSettingsReader {
 
     /// Parses a single value in the template of a notification. As in YAML's core schema, only an unquoted value can be
     /// a number or a Boolean.
-    private static func scalar(_ node: YAMLValueWithLocation) -> HookTemplate? {
+    private static func scalar(_ node: YAMLValueWithLocation) -> HookPayloadTemplate? {
         if node.isNull { return .null }
         guard let text = node.text() else { return nil }
         if node.isPlain {
@@ -48,11 +50,12 @@ enum HookSettingsReader {
             if let value = Double(text), value.isFinite { return .number(value) }
             if ["true", "false"].contains(text) { return .boolean(text == "true") }
         }
-        for part in HookTemplate.parts(of: text) where part.isPlace && !HookTemplate.placeholders.contains(part.text) {
-            let nearest = SpellingSuggestion.nearest(to: part.text, in: HookTemplate.placeholders).map {
+        for part in HookPayloadTemplate.parts(of: text)
+        where part.isPlace && !HookPayloadTemplate.placeholders.contains(part.text) {
+            let nearest = SpellingSuggestion.nearest(to: part.text, in: HookPayloadTemplate.placeholders).map {
                 "did you mean `{{\($0)}}`?"
             }
-            let fix = nearest ?? "known here: \(HookTemplate.placeholders.joined(separator: ", "))"
+            let fix = nearest ?? "known here: \(HookPayloadTemplate.placeholders.joined(separator: ", "))"
             return node.reportProblem("a message has no `\(part.text)`", fix: fix)
         }
         return .text(text)

@@ -1,6 +1,6 @@
 /// A probe that repeatedly checks a workload's availability from outside.
 package struct ProbeSettings: Hashable, Sendable {
-    package enum Target: Hashable, Sendable {
+    package enum ProbeMethod: Hashable, Sendable {
         /// The URL answers with one of these statuses and, if `body` is set, with that text in the body.
         case http(url: String, statuses: ClosedRange<Int>, body: String?)
         /// The port accepts a TCP connection.
@@ -25,7 +25,7 @@ package struct ProbeSettings: Hashable, Sendable {
     /// The workload whose availability the probe measures, as `NAMESPACE/NAME`.
     package var workload: String
     package var name: String
-    package var target: Target
+    package var target: ProbeMethod
     package var interval: Duration
     /// The timeout for one check. A check that takes longer counts as failed.
     package var timeout: Duration
@@ -35,7 +35,7 @@ package struct ProbeSettings: Hashable, Sendable {
     package init(
         workload: String,
         name: String,
-        target: Target,
+        target: ProbeMethod,
         interval: Duration = .seconds(1),
         timeout: Duration = .seconds(2),
         via: String? = nil

@@ -33,7 +33,7 @@ enum ProbeSettingsReader {
         return text
     }
 
-    private static func target(_ keys: YAMLMapping) -> (value: ProbeSettings.Target, name: String)? {
+    private static func target(_ keys: YAMLMapping) -> (value: ProbeSettings.ProbeMethod, name: String)? {
         let presentKinds = kinds.filter { keys[$0] != nil }
         guard presentKinds.count == 1, let kind = presentKinds.first, let value = keys[kind] else {
             return keys.node.reportProblem(
@@ -61,7 +61,7 @@ enum ProbeSettingsReader {
     private static func prometheus(
         _ value: YAMLValueWithLocation,
         _ keys: YAMLMapping
-    ) -> (value: ProbeSettings.Target, name: String)? {
+    ) -> (value: ProbeSettings.ProbeMethod, name: String)? {
         guard let query = value.singleLine("the query") else { return nil }
         guard let server = keys.required("server").flatMap(HealthGateSettingsReader.url) else { return nil }
         let minimum = keys["atLeast"].map(HealthGateSettingsReader.number) ?? 1

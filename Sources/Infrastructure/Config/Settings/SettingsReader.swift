@@ -54,7 +54,7 @@ private enum SettingsReader {
             probes: probes(document),
             orders: section(document, .orders).map(orders) ?? RemoteAgentSettings()
         )
-        settings.maintenance = document["maintenance"].map(MaintenanceSettingsReader.all) ?? []
+        settings.maintenance = document["maintenance"].map(ScheduledMaintenanceSettingsReader.all) ?? []
         settings.deadMachines = deadMachines(document)
         if settings.deadMachines != nil, !others.isEmpty {
             document["deadMachines"]?.reportProblem("has no effect here: it is for Kubernetes only", fix: "remove it")

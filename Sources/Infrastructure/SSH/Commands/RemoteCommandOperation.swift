@@ -13,7 +13,7 @@ final class RemoteCommandOperation: SSHChannelOperation {
     private var output: OutputCollector
     private var errors: OutputCollector
     private var receivedBytes = 0
-    private let onOutput: (@Sendable (SSHOutput) -> Void)?
+    private let onOutput: (@Sendable (SSHOutputChunk) -> Void)?
     private var promise: EventLoopPromise<SSHCommandResult>?
     var deadline: Scheduled<Void>?
     var refusalCount = 0
@@ -161,5 +161,5 @@ struct SSHCommandRequest: Sendable {
     let line: String
     let input: ByteBuffer
     let outputLimit: Int
-    let onOutput: (@Sendable (SSHOutput) -> Void)?
+    let onOutput: (@Sendable (SSHOutputChunk) -> Void)?
 }

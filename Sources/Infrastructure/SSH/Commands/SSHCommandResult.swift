@@ -7,7 +7,7 @@ package enum SSHExitStatus: Sendable, Equatable {
 }
 
 /// A piece of a command's standard output or standard error, as it arrives.
-package enum SSHOutput: Sendable, Equatable {
+package enum SSHOutputChunk: Sendable, Equatable {
     case standardOutput([UInt8])
     case standardError([UInt8])
 }

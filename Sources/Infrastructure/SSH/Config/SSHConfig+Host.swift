@@ -9,7 +9,7 @@ package struct ResolvedSSHHost: Sendable {
         case command(String)
     }
 
-    package enum Agent: Sendable, Hashable {
+    package enum IdentityAgent: Sendable, Hashable {
         /// Use the SSH agent whose socket is in the environment variable `SSH_AUTH_SOCK`.
         case environment
         case socket(String)
@@ -28,7 +28,7 @@ package struct ResolvedSSHHost: Sendable {
     /// True if no `IdentityFile` is set, so `identityFiles` holds the defaults of OpenSSH.
     package var usesDefaultIdentities = false
     package var certificateFiles: [String] = []
-    package var agent = Agent.environment
+    package var agent = IdentityAgent.environment
     /// True if only the keys of `identityFiles` may be used from the SSH agent (`IdentitiesOnly`).
     package var identitiesOnly = false
     /// The `known_hosts` files. Keys of new servers are written to the first file.
@@ -42,7 +42,7 @@ package struct ResolvedSSHHost: Sendable {
     /// Warnings about options that change how the `ssh` program connects, but that Evenkeel ignores. Each warning names
     /// the file and the line.
     package var unsupportedOptions: [String] = []
-    var tokens: SSHConfigTokens
+    var tokens: SSHConfigPercentTokens
 }
 
 extension SSHConfig {
@@ -87,7 +87,7 @@ extension ResolvedSSHHost.Proxy {
     }
 }
 
-extension SSHConfigEnvironment {
+extension SSHConfigSystemAccess {
     /// True if the installed `ssh` includes the jump host in its connection hash (the `%C` token). OpenSSH does so
     /// since version 9.6.
     var hashesJump: Bool {
@@ -129,13 +129,13 @@ extension SSHConfigResolver {
         return resolved
     }
 
-    private func knownHostsFiles(_ tokens: SSHConfigTokens) throws(SSHConfigError) -> [String] {
+    private func knownHostsFiles(_ tokens: SSHConfigPercentTokens) throws(SSHConfigError) -> [String] {
         let userFiles = values[.userKnownHostsFile] ?? ["~/.ssh/known_hosts", "~/.ssh/known_hosts2"]
         let systemFiles = values[.globalKnownHostsFile] ?? ["/etc/ssh/ssh_known_hosts", "/etc/ssh/ssh_known_hosts2"]
         return try paths(userFiles, tokens) + systemFiles.filter { $0.lowercased() != "none" }
     }
 
-    private func agent(_ tokens: SSHConfigTokens) throws(SSHConfigError) -> ResolvedSSHHost.Agent {
+    private func agent(_ tokens: SSHConfigPercentTokens) throws(SSHConfigError) -> ResolvedSSHHost.IdentityAgent {
         guard let text = first(.identityAgent), text != "SSH_AUTH_SOCK" else { return .environment }
         if text.lowercased() == "none" { return .none }
         if text.hasPrefix("$"), !text.hasPrefix("${") {
@@ -144,13 +144,13 @@ extension SSHConfigResolver {
         return .socket(try path(text, tokens))
     }
 
-    private func paths(_ texts: [String], _ tokens: SSHConfigTokens) throws(SSHConfigError) -> [String] {
+    private func paths(_ texts: [String], _ tokens: SSHConfigPercentTokens) throws(SSHConfigError) -> [String] {
         var paths: [String] = []
         for text in texts where text.lowercased() != "none" { paths.append(try path(text, tokens)) }
         return paths
     }
 
-    private func path(_ text: String, _ tokens: SSHConfigTokens) throws(SSHConfigError) -> String {
+    private func path(_ text: String, _ tokens: SSHConfigPercentTokens) throws(SSHConfigError) -> String {
         try tokens.expand(in: environment.expandingTilde(text), variable: environment.variable)
     }
 }

@@ -1,5 +1,5 @@
 /// The proxy command and the jump hosts through which a server is reached.
-package struct SSHProxyRoute: Sendable {
+package struct SSHProxyChain: Sendable {
     /// The local `ProxyCommand` that reaches the first server. Nil if that server is reached directly.
     package var command: String?
     /// The jump hosts, first to last, without the target server.
@@ -10,7 +10,7 @@ extension SSHConfig {
     /// Resolves `ProxyJump` and `ProxyCommand` for the server and for each of its jump hosts.
     ///
     /// - Throws: ``SSHConfigError`` if the jump hosts form a cycle, or one of them cannot be resolved.
-    package func route(to host: ResolvedSSHHost) throws(SSHConfigError) -> SSHProxyRoute {
+    package func route(to host: ResolvedSSHHost) throws(SSHConfigError) -> SSHProxyChain {
         try route(to: host, passed: [])
     }
 
@@ -21,7 +21,7 @@ extension SSHConfig {
         let proxy: ResolvedSSHHost.Proxy
     }
 
-    private func route(to host: ResolvedSSHHost, passed: [VisitedHost]) throws(SSHConfigError) -> SSHProxyRoute {
+    private func route(to host: ResolvedSSHHost, passed: [VisitedHost]) throws(SSHConfigError) -> SSHProxyChain {
         let visited = VisitedHost(name: host.name, port: host.port, user: host.user, proxy: host.proxy)
         if passed.contains(visited) {
             let names = (passed.drop { $0 != visited } + [visited]).map(\.name).joined(separator: " through ")
@@ -30,11 +30,11 @@ extension SSHConfig {
         }
         let jump: ResolvedSSHHost
         switch host.proxy {
-        case .direct: return SSHProxyRoute()
+        case .direct: return SSHProxyChain()
         case .jumps(let list): jump = try lastJumpHost(of: host.tokens.expand(in: list, .proxy))
         case .command(let command):
-            guard let forwarding = SSHForwardingCommand(command, host.tokens), forwarding.file == file else {
-                return SSHProxyRoute(command: try host.tokens.expand(in: command, .proxy))
+            guard let forwarding = JumpHostProxyCommand(command, host.tokens), forwarding.file == file else {
+                return SSHProxyChain(command: try host.tokens.expand(in: command, .proxy))
             }
             jump = try self.host(forwarding.server, forwarding.settings)
         }

@@ -11,7 +11,7 @@ package struct SSHConfig: Sendable {
     }
 
     let sources: [RootFile]
-    let environment: SSHConfigEnvironment
+    let environment: SSHConfigSystemAccess
     /// The file that is read instead of the default files. Nil if the default files are read.
     let file: String?
 
@@ -21,7 +21,7 @@ package struct SSHConfig: Sendable {
     ///
     /// - Parameter file: a file to read instead of the default files, as with `ssh -F`. `none` reads no file.
     /// - Throws: ``SSHConfigError`` for a line that `ssh` would also reject.
-    package init(file: String? = nil, _ environment: SSHConfigEnvironment) throws(SSHConfigError) {
+    package init(file: String? = nil, _ environment: SSHConfigSystemAccess) throws(SSHConfigError) {
         self.file = file
         self.environment = environment
         let files =
@@ -76,7 +76,7 @@ package struct SSHConfigSetting: Sendable {
     let values: [String]
     let location: SSHConfigLocation?
 
-    init(_ option: SSHConfigOption, _ value: String) {
+    init(_ option: SSHConfigKeyword, _ value: String) {
         self.init(keyword: option.rawValue, values: [value], location: nil)
     }
 

@@ -1,5 +1,5 @@
 /// The options of ssh_config(5) that Evenkeel applies.
-enum SSHConfigOption: String, Sendable {
+enum SSHConfigKeyword: String, Sendable {
     case hostName = "hostname"
     case user
     case port

@@ -1,7 +1,7 @@
 // Turns the lines of configuration files into statements.
 
 struct SSHConfigReader {
-    private let environment: SSHConfigEnvironment
+    private let environment: SSHConfigSystemAccess
     private let isUserConfig: Bool
     private var includedFileCount = 0
 
@@ -11,7 +11,7 @@ struct SSHConfigReader {
     /// almost forever.
     private static let maxIncludedFiles = 4_096
 
-    init(_ environment: SSHConfigEnvironment, isUserConfig: Bool) {
+    init(_ environment: SSHConfigSystemAccess, isUserConfig: Bool) {
         self.environment = environment
         self.isUserConfig = isUserConfig
     }

@@ -8,7 +8,7 @@ struct SSHConfigResolver {
         let isUserConfig: Bool
     }
 
-    let environment: SSHConfigEnvironment
+    let environment: SSHConfigSystemAccess
     /// The server's name as the user wrote it.
     let originalName: String
     /// The server name that `Host` patterns are matched against. At first, this is the name that the user wrote. If the
@@ -18,7 +18,7 @@ struct SSHConfigResolver {
     var fixedHost: String?
     var isFinalPass = false
     private(set) var wantsFinalPass = false
-    private(set) var values: [SSHConfigOption: [String]] = [:]
+    private(set) var values: [SSHConfigKeyword: [String]] = [:]
     private(set) var identityFiles: [ReferencedFile] = []
     private(set) var certificateFiles: [ReferencedFile] = []
     private var command: String?
@@ -41,11 +41,11 @@ struct SSHConfigResolver {
     /// Creates a resolver for the server `name`.
     ///
     /// - Parameter settings: options that override all configuration files, like the command line of `ssh`.
-    init(_ name: String, _ settings: [SSHConfigSetting], _ environment: SSHConfigEnvironment) {
+    init(_ name: String, _ settings: [SSHConfigSetting], _ environment: SSHConfigSystemAccess) {
         originalName = name
         self.name = name
         self.environment = environment
-        hasExplicitUser = settings.contains { $0.keyword == SSHConfigOption.user.rawValue }
+        hasExplicitUser = settings.contains { $0.keyword == SSHConfigKeyword.user.rawValue }
         for setting in settings { apply(setting, isUserConfig: true) }
     }
 
@@ -104,7 +104,7 @@ struct SSHConfigResolver {
 
     mutating func apply(_ setting: SSHConfigSetting, isUserConfig: Bool) {
         let keyword = setting.keyword == "identityfile2" ? "identityfile" : setting.keyword
-        guard let option = SSHConfigOption(rawValue: keyword) else {
+        guard let option = SSHConfigKeyword(rawValue: keyword) else {
             if isUserConfig, SSHConfigValueType.unsupportedKeywords.contains(setting.keyword) {
                 unsupported.append(setting)
             }
@@ -153,7 +153,7 @@ struct SSHConfigResolver {
     /// True if this line would change the server's options: Evenkeel uses the option, and no earlier line overrides
     /// this one.
     private func wouldTakeEffect(_ setting: SSHConfigSetting) -> Bool {
-        switch SSHConfigOption(rawValue: setting.keyword == "identityfile2" ? "identityfile" : setting.keyword) {
+        switch SSHConfigKeyword(rawValue: setting.keyword == "identityfile2" ? "identityfile" : setting.keyword) {
         case nil: false
         case .identityFile, .certificateFile: true
         case .proxyCommand: command == nil
@@ -203,15 +203,15 @@ struct SSHConfigResolver {
     }
 
     /// The values of tokens such as `%h`, from the lines read so far.
-    private func tokens() throws(SSHConfigError) -> SSHConfigTokens {
+    private func tokens() throws(SSHConfigError) -> SSHConfigPercentTokens {
         let host = try host()
         return tokens(host: host, keyAlias: first(.hostKeyAlias) ?? host)
     }
 
     // MARK: Values that are resolved so far
 
-    func first(_ option: SSHConfigOption) -> String? { values[option]?.first }
-    func isOn(_ option: SSHConfigOption) -> Bool? {
+    func first(_ option: SSHConfigKeyword) -> String? { values[option]?.first }
+    func isOn(_ option: SSHConfigKeyword) -> Bool? {
         first(option).map { ["yes", "true"].contains($0.lowercased()) }
     }
     var user: String { first(.user) ?? environment.localUser }
@@ -227,7 +227,7 @@ struct SSHConfigResolver {
     func host() throws(SSHConfigError) -> String {
         if let fixedHost { return fixedHost }
         guard let text = first(.hostName) else { return name }
-        return try SSHConfigTokens.expand(in: text) { $0 == "h" ? name : nil }
+        return try SSHConfigPercentTokens.expand(in: text) { $0 == "h" ? name : nil }
     }
 
     var proxy: ResolvedSSHHost.Proxy {
@@ -238,8 +238,8 @@ struct SSHConfigResolver {
     /// True if there is no `ProxyCommand` and no `ProxyJump`, not even `ProxyJump none`.
     var isDirect: Bool { jumps == nil && proxy == .direct }
 
-    func tokens(host: String, keyAlias: String, user: String? = nil) -> SSHConfigTokens {
-        SSHConfigTokens(
+    func tokens(host: String, keyAlias: String, user: String? = nil) -> SSHConfigPercentTokens {
+        SSHConfigPercentTokens(
             originalName: originalName,
             host: host,
             port: port,

@@ -31,7 +31,7 @@ extension SSHSessionDriver {
         // Ignore the result of the liveness probe, because both outcomes are handled elsewhere. Any answer from the
         // server updates `lastArrival`, which shows that the server is alive. A timeout closes the connection.
         answer.futureResult.whenComplete { _ in }
-        let operation = SSHSetupOperation(answer) { session in
+        let operation = SSHConnectionSetupOperation(answer) { session in
             switch session.openChannel("sign-of-life") {
             case .wouldBlock: .wouldBlock
             case .failed(let failure) where failure.endsSession: .failed(failure)

@@ -69,7 +69,7 @@ final class SSHSessionDriver: SSHTransportDelegate {
     /// Queues a setup operation, such as the handshake or a login. Closes the connection if the operation takes longer
     /// than `limit`.
     func start<Value>(
-        _ operation: SSHSetupOperation<Value>,
+        _ operation: SSHConnectionSetupOperation<Value>,
         limit: Duration,
         timeout: @escaping (any SSHChannelProvider) -> SSHError
     ) {

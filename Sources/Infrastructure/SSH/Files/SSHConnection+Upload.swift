@@ -11,10 +11,10 @@ extension SSHConnection {
     /// - Parameter target: an absolute path, or a path relative to the login folder.
     /// - Throws: ``SSHError``, or `CancellationError`. A partial file may remain, except when the disk is full.
     package func upload(
-        _ file: SSHLocalFile,
+        _ file: UploadSourceFile,
         to target: String,
         permissions: UInt32 = 0o644,
-        options: SSHTransferOptions = SSHTransferOptions()
+        options: SSHUploadOptions = SSHUploadOptions()
     ) async throws -> SSHUploadResult {
         let path = target.hasPrefix("/") ? target : "./\(target)"
         let name = path.reversed().prefix { $0 != "/" }.reversed()
@@ -28,7 +28,7 @@ extension SSHConnection {
             return try await log.measure("upload", ["sha256": file.sha256]) {
                 try await FileUpload(shell: shell, file: file, options: options).run()
             }
-        } catch let problem as SSHTransferError {
+        } catch let problem as SSHUploadError {
             throw SSHError.transferFailed(endpoint, path: target, problem)
         }
     }
@@ -37,8 +37,8 @@ extension SSHConnection {
 /// An upload in progress.
 private struct FileUpload {
     let shell: RemoteShell
-    let file: SSHLocalFile
-    let options: SSHTransferOptions
+    let file: UploadSourceFile
+    let options: SSHUploadOptions
 
     /// The timeout for commands that read or sync a whole file on the server.
     private static let wholeFileTimeout = Duration.seconds(3_600)
@@ -55,7 +55,7 @@ private struct FileUpload {
         }
         guard found == file.sha256 else {
             try await run(#"rm -f "$partial""#)
-            throw SSHTransferError.digestMismatch(expected: file.sha256, found: found)
+            throw SSHUploadError.digestMismatch(expected: file.sha256, found: found)
         }
         // Flush the file to disk with `dd`, because `sync` on older systems flushes all files, not only this one.
         try await run(#"dd of="$partial" conv=notrunc,fsync"#, within: Self.wholeFileTimeout)
@@ -71,7 +71,7 @@ private struct FileUpload {
             elif test -r "$target"; then wc -c <"$target"; fi
             """
         )
-        if present == ["other"] { throw SSHTransferError.notAFile }
+        if present == ["other"] { throw SSHUploadError.notAFile }
         guard present == ["\(file.size)"], try await digest(of: "$target") == file.sha256 else { return false }
         // Run `chmod` only if the mode differs. `chmod` fails on another user's file, even if the mode would stay the
         // same.
@@ -93,7 +93,7 @@ private struct FileUpload {
         let needed = file.size - resumed
         guard let free, free < (needed + 1_023) / 1_024 else { return resumed }
         if resumed == 0 { try await run(#"rm -f "$partial""#) }
-        throw SSHTransferError.noSpace(needed: needed, free: free * 1_024)
+        throw SSHUploadError.noSpace(needed: needed, free: free * 1_024)
     }
 
     /// Sends the local file to the server, starting at the byte offset `start`.
@@ -111,7 +111,7 @@ private struct FileUpload {
         while true {
             let reply = try await shell.reply(within: options.stallTimeout, of: lastGrowth)
             if reply.status == 0 { break }
-            if reply.status != nil { throw SSHTransferError(output: reply.text, needed: file.size - start) }
+            if reply.status != nil { throw SSHUploadError(output: reply.text, needed: file.size - start) }
             guard let size = UInt64(reply.text), size > done else { continue }
             (done, lastGrowth) = (size, .now())
             report(done)
@@ -150,7 +150,7 @@ private struct FileUpload {
     }
 
     private static func send(
-        _ file: SSHLocalFile,
+        _ file: UploadSourceFile,
         from start: UInt64,
         to input: RemoteShellInput,
         _ limiter: TransferRateLimiter
@@ -194,16 +194,16 @@ private struct FileUpload {
     @discardableResult
     private func run(_ script: String, within limit: Duration? = nil) async throws -> [Substring] {
         let reply = try await shell.run(script, within: limit ?? options.stallTimeout)
-        guard reply.status == 0 else { throw SSHTransferError(output: reply.text, needed: file.size) }
+        guard reply.status == 0 else { throw SSHUploadError(output: reply.text, needed: file.size) }
         return reply.text.split(whereSeparator: \.isWhitespace)
     }
 
     private func report(_ done: UInt64) {
-        options.onProgress?(SSHTransferProgress(done: done, total: file.size))
+        options.onProgress?(SSHUploadProgress(done: done, total: file.size))
     }
 }
 
-extension SSHTransferError {
+extension SSHUploadError {
     /// Creates the matching error from the message of a failed remote command. Such a message ends with the text of
     /// strerror(3), such as "No space left on device".
     fileprivate init(output: String, needed: UInt64) {

@@ -1,5 +1,5 @@
 /// The options of a file upload.
-package struct SSHTransferOptions: Sendable {
+package struct SSHUploadOptions: Sendable {
     /// The transfer fails if the server is silent, or the remote file does not grow, for this long.
     package var stallTimeout: Duration
     /// The rate limit. Nil for no limit.
@@ -7,13 +7,13 @@ package struct SSHTransferOptions: Sendable {
     /// The clock for the rate limit.
     package var clock: any Clock<Duration>
     /// Called periodically with the progress of the upload. The call is not made on the event loop.
-    package var onProgress: (@Sendable (SSHTransferProgress) -> Void)?
+    package var onProgress: (@Sendable (SSHUploadProgress) -> Void)?
 
     package init(
         stallTimeout: Duration = .seconds(60),
         bytesPerSecond: Int? = nil,
         clock: any Clock<Duration> = ContinuousClock(),
-        onProgress: (@Sendable (SSHTransferProgress) -> Void)? = nil
+        onProgress: (@Sendable (SSHUploadProgress) -> Void)? = nil
     ) {
         self.stallTimeout = stallTimeout
         self.bytesPerSecond = bytesPerSecond
@@ -22,7 +22,7 @@ package struct SSHTransferOptions: Sendable {
     }
 }
 
-package struct SSHTransferProgress: Sendable, Equatable {
+package struct SSHUploadProgress: Sendable, Equatable {
     /// The bytes that the server has confirmed, including those of an earlier, interrupted transfer.
     package let done: UInt64
     package let total: UInt64
@@ -38,7 +38,7 @@ package enum SSHUploadResult: Sendable, Equatable {
 }
 
 /// Why a file was not transferred.
-package enum SSHTransferError: Error, Sendable, Equatable {
+package enum SSHUploadError: Error, Sendable, Equatable {
     case noSuchFile
     case permissionDenied
     /// The target's file system is mounted read-only.
@@ -59,7 +59,7 @@ struct TransferRateLimiter: Sendable {
     private let elapsed: @Sendable () -> Duration
     private var sent = 0
 
-    init(_ options: SSHTransferOptions) {
+    init(_ options: SSHUploadOptions) {
         rate = options.bytesPerSecond.map { max($0, 1) }
         clock = options.clock
         elapsed = Self.stopwatch(options.clock)

@@ -84,7 +84,7 @@ extension LibSSH2SignerContext {
 }
 
 /// Parses the data that a client signs to log in (RFC 4252, section 7).
-enum SSHLoginRequest {
+enum SSHLoginRequestParser {
     /// Reads the algorithm name. It follows the session ID, message number, user, service, method and a Boolean.
     static func algorithm(in data: UnsafeRawBufferPointer) -> String? {
         var reader = SSHWireReader(data)

@@ -3,7 +3,7 @@ import LibCrypto
 
 /// A private key that is parsed once and then reused. Otherwise libssh2 would parse the key file for each connection,
 /// which doubles the cost of a login.
-struct SSHSigningKey: Sendable {
+struct CachedSSHSigningKey: Sendable {
     private let algorithm: SigningKey.Algorithm
     private let key: SigningKey
 
@@ -52,7 +52,7 @@ struct SSHSigningKey: Sendable {
     /// Signs the data in SSH format. An ECDSA signature consists of two numbers (RFC 5656, section 3.1.2).
     func signature(of data: UnsafeRawBufferPointer) -> [UInt8]? {
         let hash: SigningKey.Digest =
-            switch SSHLoginRequest.algorithm(in: data) {
+            switch SSHLoginRequestParser.algorithm(in: data) {
             case .some(let name) where name.hasPrefix("rsa-sha2-512"): .sha512
             case .some(let name) where name.hasPrefix("rsa-sha2-256"): .sha256
             default: .sha1
@@ -66,12 +66,12 @@ struct SSHSigningKey: Sendable {
 /// Signs a login with a private key in memory. Never blocks.
 final class PrivateKeySigner: LibSSH2Signer {
     let offeredKey: SSHPublicKey
-    private let secret: SSHSigningKey
+    private let secret: CachedSSHSigningKey
 
     /// Creates a signer that signs with the private key `secret`.
     ///
     /// - Parameter offeredKey: the public key that is sent to the server, or a certificate for that key.
-    init(_ offeredKey: SSHPublicKey, _ secret: SSHSigningKey) {
+    init(_ offeredKey: SSHPublicKey, _ secret: CachedSSHSigningKey) {
         self.offeredKey = offeredKey
         self.secret = secret
     }

@@ -117,7 +117,7 @@ final class SSHAgentConnection: ChannelInboundHandler {
     /// Returns the flags that tell the agent which hash to use with an RSA key. The hash must be the one that the login
     /// request in `data` names (RFC 8332).
     private static func flags(forSigning data: ByteBuffer) -> UInt32 {
-        let algorithm = data.withUnsafeReadableBytes { SSHLoginRequest.algorithm(in: $0) } ?? ""
+        let algorithm = data.withUnsafeReadableBytes { SSHLoginRequestParser.algorithm(in: $0) } ?? ""
         return algorithm.hasPrefix("rsa-sha2-256") ? 2 : algorithm.hasPrefix("rsa-sha2-512") ? 4 : 0
     }
 

@@ -8,7 +8,7 @@ extension SSHConnection {
         try await perform { [endpoint] (engine, promise: EventLoopPromise<Void>) in
             let candidates = keys.candidates { engine.drive() }
             let login = SSHAuthenticator(endpoint: endpoint, candidates: candidates, notes: keys.notes)
-            let operation = SSHSetupOperation(promise, step: login.step) { failure, _ in
+            let operation = SSHConnectionSetupOperation(promise, step: login.step) { failure, _ in
                 .connectionLost(endpoint, reason: failure.message)
             }
             engine.start(operation, limit: limit) { _ in .timedOut(endpoint, .authentication, after: limit) }

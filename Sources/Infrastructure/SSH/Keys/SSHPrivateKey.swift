@@ -18,7 +18,7 @@ package struct SSHPrivateKey: Sendable, Hashable {
     let isEncrypted: Bool
     /// The parsed private key. Nil if Evenkeel cannot sign with this key itself, so that libssh2 must read the key and
     /// sign.
-    let secret: SSHSigningKey?
+    let secret: CachedSSHSigningKey?
 
     package static func == (left: SSHPrivateKey, right: SSHPrivateKey) -> Bool {
         left.path == right.path && left.text == right.text && left.passphrase == right.passphrase
@@ -85,7 +85,7 @@ package struct SSHPrivateKey: Sendable, Hashable {
         var publicKey: SSHPublicKey?
         var isEncrypted: Bool
         var hasWrongPassphrase = false
-        var secret: SSHSigningKey?
+        var secret: CachedSSHSigningKey?
     }
 
     /// Parses a private key in OpenSSH's own format (PROTOCOL.key in the OpenSSH sources). The fields are: magic
@@ -101,7 +101,7 @@ package struct SSHPrivateKey: Sendable, Hashable {
         let name = String(decoding: cipher, as: UTF8.self)
         var parsed = ParsedKey(publicKey: publicKey, isEncrypted: name != "none")
         if !parsed.isEncrypted {
-            parsed.secret = SSHSigningKey(section: section)
+            parsed.secret = CachedSSHSigningKey(section: section)
         } else if let passphrase, !passphrase.isEmpty, derivation == Array("bcrypt".utf8) {
             var options = SSHWireReader(options)
             guard let salt = options.string(), let rounds = options.uint32() else { return nil }
@@ -112,7 +112,7 @@ package struct SSHPrivateKey: Sendable, Hashable {
                 salt: salt,
                 rounds: rounds
             )
-            parsed.secret = plain.flatMap(SSHSigningKey.init)
+            parsed.secret = plain.flatMap(CachedSSHSigningKey.init)
             // A correctly decrypted private section starts with the same number twice.
             parsed.hasWrongPassphrase = plain.map { $0.prefix(4) != $0.dropFirst(4).prefix(4) } ?? false
         }
@@ -131,7 +131,7 @@ package struct SSHPrivateKey: Sendable, Hashable {
         if let key = RSAKey(pem: text, passphrase: passphrase) {
             let numbers = SSHWireReader.encodeMPInt(key.exponent) + SSHWireReader.encodeMPInt(key.modulus)
             parsed.publicKey = SSHPublicKey(blob: SSHWireReader.encodeString(Array("ssh-rsa".utf8)) + numbers)
-            parsed.secret = SSHSigningKey(key)
+            parsed.secret = CachedSSHSigningKey(key)
         }
         return parsed
     }

@@ -5,7 +5,7 @@ extension SSHConnection {
     /// Connects through the `ssh` program. Uses the same keys and trusts the same servers as a libssh2 connection.
     static func connect(
         by program: OpenSSHProgram,
-        _ route: SSHConnectionRoute,
+        _ route: SSHConnectionParameters,
         login: LoadedSSHCredentials,
         hostKeys: HostKeyPolicy
     ) async throws -> SSHConnection {
@@ -26,7 +26,7 @@ extension SSHConnection {
 
     private static func logIn(
         by program: OpenSSHProgram,
-        _ route: SSHConnectionRoute,
+        _ route: SSHConnectionParameters,
         _ files: OpenSSHTempFiles,
         _ keys: SSHLoginKeys,
         _ hostKeys: HostKeyPolicy

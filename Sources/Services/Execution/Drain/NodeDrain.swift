@@ -8,7 +8,7 @@ package import Support
 /// A manual drain of one node. The drain is executed as a small run that has one wave with one node, and no playbook
 /// steps.
 package struct NodeDrain: Sendable {
-    package let record: RunRecord
+    package let record: RunMetadata
     /// The input for the run's state machine.
     package let spec: RunSpec
     private let node: String
@@ -18,10 +18,10 @@ package struct NodeDrain: Sendable {
     /// Prepares the drain of `node`.
     ///
     /// - Parameters:
-    ///   - record: created by ``RunRecord/init(drainOf:_:cluster:by:process:at:)`` from the same plan.
+    ///   - record: created by ``RunMetadata/init(drainOf:_:cluster:by:process:at:)`` from the same plan.
     ///   - timeout: the timeout for all pods to leave the node and to run elsewhere.
     ///   - podLimit: the timeout for one pod to terminate. If nil, only `timeout` applies.
-    package init(_ node: String, _ plan: Plan, as record: RunRecord, timeout: Duration, podLimit: Duration?) {
+    package init(_ node: String, _ plan: Plan, as record: RunMetadata, timeout: Duration, podLimit: Duration?) {
         (self.node, self.plan, self.record, self.timeout) = (node, plan, record, timeout)
         spec = RunSpec(
             waves: [plan.wave(emptying: node)],
@@ -68,7 +68,7 @@ package struct NodeDrain: Sendable {
     }
 }
 
-extension RunRecord {
+extension RunMetadata {
     /// Creates the record of a manual drain, with a unique ID.
     ///
     /// - Parameters:

@@ -13,7 +13,7 @@ package struct PoweredOffNodeDrain: Sendable {
     private let proof: String
     private let deletesNode: Bool
     private let journal: any RunJournal
-    private let record: RunRecord
+    private let record: RunMetadata
     private let time: any WallClock
 
     /// Prepares the drain of a powered-off node.
@@ -45,7 +45,7 @@ package struct PoweredOffNodeDrain: Sendable {
             findings: [],
             bounds: MinimumPlanCost(waves: 1, rounds: 1, evictions: 0)
         )
-        record = try RunRecord(drainOf: node.name, plan, cluster: cluster, by: person, process: process, at: time.now)
+        record = try RunMetadata(drainOf: node.name, plan, cluster: cluster, by: person, process: process, at: time.now)
     }
 
     /// Performs the drain, and records it in the journal.
@@ -93,7 +93,7 @@ package struct PoweredOffNodeDrain: Sendable {
         if case .cordoned = try await backend.cordon(node: node.name, owner: record.startedBy) {
             try await write(.cordoned(node: node.name))
         }
-        let evacuation = DeadNodeEvacuation(of: node.name, owner: record.startedBy, control: control, time: time)
+        let evacuation = DeadNodePodCleanup(of: node.name, owner: record.startedBy, control: control, time: time)
         guard let pods = try await evacuation.run(while: shouldContinue) else { throw await makeStopError() }
         for pod in pods { try await write(.podGone(node: node.name, pod: pod.id, uid: pod.uid)) }
         try await write(.evacuated(node: node.name))

@@ -31,7 +31,10 @@ extension RunExecutor {
         ]
     }
 
-    private func safeEarlyStarts(among candidates: [String], in cluster: LiveCluster) async throws -> [EarlyStart] {
+    private func safeEarlyStarts(
+        among candidates: [String],
+        in cluster: WatchedClusterCache
+    ) async throws -> [EarlyStart] {
         func nodes(_ phases: Set<NodePhase>) -> [String] {
             stateMachine.nodes.filter { phases.contains($0.value.phase) }.map(\.key).sorted()
         }
@@ -54,7 +57,7 @@ extension RunExecutor {
     }
 
     /// Returns the health of the workloads that have pods on the node.
-    private func health(around earlyStart: EarlyStart, in cluster: LiveCluster) -> [WorkloadHealth] {
+    private func health(around earlyStart: EarlyStart, in cluster: WatchedClusterCache) -> [WorkloadHealth] {
         let concerned = Set(cluster.pods(on: earlyStart.node).filter(\.isEvictable).compactMap(\.workload))
         let healthy = cluster.healthyPods
         let waiting = podsWaitingForNode(on: [earlyStart.node], in: cluster, earlyStart.waiting)

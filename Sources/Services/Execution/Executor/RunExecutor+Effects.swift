@@ -42,7 +42,7 @@ extension RunExecutor {
         if wave.nodes.isEmpty { return [admission(of: number, in: cluster, [])] }
         let settled = Set(stateMachine.nodes.filter { $0.value.phase == .recovered }.map(\.key))
         let remaining = wave.nodes + stateMachine.spec.waves[(stateMachine.waveIndex + 1)...].flatMap(\.nodes)
-        let question = CachedValidationFailure.ValidationInput(
+        let question = CachedWaveValidationFailure.ValidationInput(
             wave: wave,
             remaining: remaining,
             settled: settled,
@@ -67,7 +67,7 @@ extension RunExecutor {
             }
             return [.replanned(reason: "\(reason): \(difference)", waves: waves)]
         case .blocked(let reason, let fix):
-            failedProof = CachedValidationFailure(input: question, reason: reason, fix: fix, at: time.now)
+            failedProof = CachedWaveValidationFailure(input: question, reason: reason, fix: fix, at: time.now)
             return try await startOtherNodes(insteadOf: wave, reason) ?? reportUnproven(number, reason, fix: fix)
         }
     }
@@ -99,7 +99,7 @@ extension RunExecutor {
     /// Lease.
     @concurrent nonisolated func inBackground<Value: Sendable>(_ body: @Sendable () -> Value) async -> Value { body() }
 
-    private func admission(of number: Int, in cluster: LiveCluster, _ waiting: Set<PodID>) -> RunEvent {
+    private func admission(of number: Int, in cluster: WatchedClusterCache, _ waiting: Set<PodID>) -> RunEvent {
         let healthy = cluster.healthyPods.filter { $0.key.mayKeepReplicas }
         let waiting = podsWaitingForNode(on: stateMachine.wave?.nodes ?? [], in: cluster, waiting)
         // The healthy pod counts at the start of a wave show later whether pods are missing. If the run is resumed with
@@ -119,7 +119,7 @@ extension RunExecutor {
     /// - Pods whose downtime the user has explicitly accepted (with a waiver).
     func podsWaitingForNode(
         on nodes: [String],
-        in cluster: LiveCluster,
+        in cluster: WatchedClusterCache,
         _ proven: Set<PodID>
     ) -> [WorkloadID: Int] {
         let waivers = stateMachine.spec.waivers.filter { $0.letsPodsWait && time.now < $0.expires }
@@ -287,9 +287,9 @@ extension RunExecutor {
             }
             report.recordIdentity(await tryOrLog { try await shell.identity(of: job.target) }, after: before)
             return [.stepFinished(node: node, step: step, report: report)]
-        } catch let refusedError as StepRefusedError {
+        } catch let refusedError as PlaybookStepRefusedError {
             return refusedError.events
-        } catch is StepSkippedError {
+        } catch is PlaybookStepSkippedError {
             return []
         } catch is StepSupersededError {
             return try await handleLargerToken(on: node)
@@ -326,7 +326,7 @@ extension RunExecutor {
     private func handleLargerToken(on node: String) async throws -> [RunEvent] {
         leaseConfirmedAt = Instant(milliseconds: 0)
         do { try await makeStepGuard(for: "", step: 0, on: node, isInService: true).admit() } catch let refusedError
-            as StepRefusedError
+            as PlaybookStepRefusedError
         {
             return refusedError.events
         }
@@ -380,9 +380,9 @@ extension RunExecutor {
             return [
                 undone, .leftCordoned(node: node, reason: "\u{201C}\(name)\u{201D}: \(report.failure ?? "failed")"),
             ]
-        } catch is StepSkippedError {
+        } catch is PlaybookStepSkippedError {
             return notUndone(name, "it was ended before it had begun, or its machine does not answer")
-        } catch let refusedError as StepRefusedError {
+        } catch let refusedError as PlaybookStepRefusedError {
             return refusedError.events
         } catch let error where error is CancellationError || error is ExecutionError || error is ClusterAPIError {
             throw error

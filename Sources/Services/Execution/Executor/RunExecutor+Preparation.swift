@@ -23,7 +23,7 @@ extension RunExecutor {
                     reports.append(try await perform(job.preparations[index], of: job, variables, as: work))
                 }
             }
-        } catch let refusedError as StepRefusedError {
+        } catch let refusedError as PlaybookStepRefusedError {
             return refusedError.events
         } catch let error where error is CancellationError || error is ExecutionError {
             throw error
@@ -52,7 +52,7 @@ extension RunExecutor {
 
     private func perform(
         _ step: PlaybookStep,
-        of job: NodePlaybookTask,
+        of job: NodePlaybookSteps,
         _ variables: [String: String],
         as work: String
     ) async throws -> PlaybookStepResult {

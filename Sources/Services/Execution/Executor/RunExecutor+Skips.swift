@@ -27,7 +27,7 @@ extension RunExecutor {
     /// run waits for both scripts to end. The run does not wait if no script is executing, as during a reboot, or if
     /// the node does not answer.
     ///
-    /// - Throws: ``StepSkippedError`` if the run stopped waiting for the step, and any error from `body`.
+    /// - Throws: ``PlaybookStepSkippedError`` if the run stopped waiting for the step, and any error from `body`.
     func runSkippableStep(
         _ step: PlaybookStep,
         on node: String,
@@ -45,7 +45,7 @@ extension RunExecutor {
                 return nil
             }
             defer { group.cancelAll() }
-            guard let report = try await group.next() ?? nil else { throw StepSkippedError() }
+            guard let report = try await group.next() ?? nil else { throw PlaybookStepSkippedError() }
             isDone = report.outcome == .done
             return report
         }
@@ -98,4 +98,4 @@ extension RunExecutor {
 }
 
 /// Thrown when the run stops waiting for a step, because its node is skipped.
-struct StepSkippedError: Error {}
+struct PlaybookStepSkippedError: Error {}

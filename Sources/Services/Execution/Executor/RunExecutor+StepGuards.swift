@@ -52,7 +52,8 @@ extension RunExecutor {
     /// Confirms that the run still holds the Lease. While the API is unreachable, this method waits and no script
     /// starts. The reason is that another process may have taken the Lease, and may be working on the same node.
     ///
-    /// - Throws: `ExecutionError.leaseLost`, or `StepRefusedError` if the run stops or skips the node in the meantime.
+    /// - Throws: `ExecutionError.leaseLost`, or `PlaybookStepRefusedError` if the run stops or skips the node in the
+    ///   meantime.
     private func requireLease(on node: String) async throws {
         let wasSuspended = time.now.since(leaseConfirmedAt) > setup.leaseDuration
         while time.now.since(leaseConfirmedAt) > Self.freshness {
@@ -72,7 +73,8 @@ extension RunExecutor {
 
     /// Waits until it is safe to run a playbook step on the node.
     ///
-    /// - Throws: `StepRefusedError` if the step must not start. The error carries the events to write to the journal.
+    /// - Throws: `PlaybookStepRefusedError` if the step must not start. The error carries the events to write to the
+    ///   journal.
     private func requireReadiness(of node: String) async throws {
         var deadline: Instant?
         while let reason = try await obstacle(toWorkOn: node) {
@@ -94,13 +96,13 @@ extension RunExecutor {
         if !stateMachine.ownsCordon(liveNode), !stateMachine.isWaived(node), !stateMachine.hasAcceptedCordon(liveNode),
             let events = try await restoreCordon(node)
         {
-            throw StepRefusedError(events: events)
+            throw PlaybookStepRefusedError(events: events)
         }
         if let pods = stateMachine.podsToLeave(node), pods > 0, liveNode.ready {
             report(
                 .notice("\(node): \(pods.counted("pod")) came to it since it was drained: it is drained again first")
             )
-            throw StepRefusedError(events: [.cordoned(node: node)])
+            throw PlaybookStepRefusedError(events: [.cordoned(node: node)])
         }
         let snapshot = cluster.snapshot
         if let problem = await inBackground({ [validator] in validator.quorumProblem(without: node, in: snapshot) }) {
@@ -129,15 +131,15 @@ extension RunExecutor {
 
     /// Reports why a playbook step cannot start yet, and sleeps briefly.
     ///
-    /// - Throws: `StepRefusedError` if the deadline has passed, or if the node is being skipped. Also if the run is
-    ///   stopping, unless the run must finish this node first.
+    /// - Throws: `PlaybookStepRefusedError` if the deadline has passed, or if the node is being skipped. Also if the
+    ///   run is stopping, unless the run must finish this node first.
     private func wait(on node: String, because reason: String, until deadline: Instant?) async throws {
         let isNeedless = stateMachine.nodes[node]?.isUntouched ?? true
         let isOver = stateMachine.isHurried || stateMachine.stopReason != nil && isNeedless
-        if isOver || !isWanted(on: node) { throw StepRefusedError(events: []) }
+        if isOver || !isWanted(on: node) { throw PlaybookStepRefusedError(events: []) }
         if let deadline, time.now > deadline {
             let reason = "its next step would do harm: \(reason)"
-            throw StepRefusedError(events: [.nodeFailed(node: node, phase: .inMaintenance, reason: reason)])
+            throw PlaybookStepRefusedError(events: [.nodeFailed(node: node, phase: .inMaintenance, reason: reason)])
         }
         stepWaits[node] = WaitDescription(reason, since: stepWaits[node]?.since ?? time.now, until: deadline)
         reportWait(.step(node: node, reason: reason))
@@ -161,7 +163,7 @@ extension RunExecutor {
 }
 
 /// Thrown when a playbook step must not start. Carries the events to write to the journal instead of the step's result.
-struct StepRefusedError: Error {
+struct PlaybookStepRefusedError: Error {
     /// The events to write to the journal. If empty, the run's state machine may simply request the step again.
     var events: [RunEvent]
 }

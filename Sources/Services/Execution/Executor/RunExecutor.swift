@@ -28,7 +28,7 @@ package actor RunExecutor {
     private let waitForPendingInputs: @Sendable () async -> Void
 
     var stateMachine: RunStateMachine
-    var healthSampler = HealthSampler()
+    var healthSampler = WorkloadHealthSampler()
     private var readiness = ReadinessTracker()
     var waitThrottle = WaitMessageThrottle()
     private var conditions: MaintenanceConditions
@@ -45,7 +45,7 @@ package actor RunExecutor {
     var stateWriter: SharedRunStateWriter?
     /// The last failed attempt to validate the next wave against the live cluster. Not restored from the journal when
     /// the run resumes.
-    var failedProof: CachedValidationFailure?
+    var failedProof: CachedWaveValidationFailure?
     /// The reason why the next wave failed its validation against the live cluster. Not restored from the journal when
     /// the run resumes.
     var proofFailure: String?
@@ -113,9 +113,9 @@ package actor RunExecutor {
 
     private let inputQueue = InputQueue()
     /// Signals each request to stop, such as Ctrl-C.
-    let stop = StopSignal()
+    let stop = StopOrSkipNotifier()
     /// Signals each request of a user to skip a node.
-    let skips = StopSignal()
+    let skips = StopOrSkipNotifier()
     /// How often a user has asked to skip each node, by node name. Kept only in memory.
     var skipRequests: [String: Int] = [:]
     /// The delay before the next attempt to acquire a Lease that another run holds.
@@ -133,7 +133,7 @@ package actor RunExecutor {
         if past.isEmpty {
             try await journal.begin(setup.run)
         } else {
-            healthSampler = HealthSampler(after: try await journal.samples(of: setup.run.id))
+            healthSampler = WorkloadHealthSampler(after: try await journal.samples(of: setup.run.id))
         }
         ownershipID = try await journal.ownershipID(of: setup.run.id)
         for entry in past { applyToState(entry) }
@@ -166,7 +166,7 @@ package actor RunExecutor {
     /// Keeps the journal's timestamps from going backwards if the system clock is set back. Maintenance windows and the
     /// expiry of waivers (findings that the user has accepted) still use the system clock.
     private func useMonotonicTime(after past: [RecordedEvent]) {
-        let steady = MonotonicRunClock(time, notBefore: past.map(\.at).max())
+        let steady = JournalAlignedClock(time, notBefore: past.map(\.at).max())
         time = steady
         stateMachine = RunStateMachine(stateMachine.spec.ahead(by: steady.ahead))
         if steady.ahead <= .seconds(60) { return }
@@ -203,7 +203,7 @@ package actor RunExecutor {
     }
 
     /// Records who has asked the run to stop.
-    package nonisolated func recordStopRequest(by source: StopRequestSource, who: String?) {
+    package nonisolated func recordStopRequest(by source: StopRequester, who: String?) {
         inputQueue.put(.outcome([.stopRequested(by: source, user: who)], of: nil))
     }
 

@@ -27,7 +27,7 @@ package final class ImagePrePuller: Sendable {
     }
 
     private let state: Mutex<State>
-    private let source: any WorkloadImageSource
+    private let source: any WorkloadImageLookup
     private let puller: any ImagePuller
     private let targets: [String: NodeSSHTarget]
     private let time: any WallClock
@@ -42,7 +42,7 @@ package final class ImagePrePuller: Sendable {
     package init(
         for plan: Plan,
         in cluster: Cluster,
-        by source: any WorkloadImageSource,
+        by source: any WorkloadImageLookup,
         on puller: any ImagePuller,
         target: (Node) -> NodeSSHTarget,
         time: any WallClock,

@@ -60,15 +60,15 @@ package struct MaintenanceEventPublisher: Sendable {
 /// Remembers for which workloads a Kubernetes Event was published, so that a workload gets only one Event for each
 /// drained node.
 private final class WorkloadEventDeduplicator: Sendable {
-    private struct Entry: Hashable {
+    private struct WorkloadOnNode: Hashable {
         var workload: WorkloadID
         var node: String
     }
 
-    private let notified = Mutex<Set<Entry>>([])
+    private let notified = Mutex<Set<WorkloadOnNode>>([])
 
     func isFirst(_ workload: WorkloadID, on node: String) -> Bool {
-        notified.withLock { $0.insert(Entry(workload: workload, node: node)).inserted }
+        notified.withLock { $0.insert(WorkloadOnNode(workload: workload, node: node)).inserted }
     }
 }
 

@@ -55,7 +55,9 @@ package struct PlaybookFile: Sendable {
         let resolved = try Playbook.resolve(file: name, text: text) { include in
             guard let folder else { return nil }
             let path = include.hasPrefix("/") ? include : "\(folder)/\(include)"
-            guard !LocalFolder.exists(at: path), let data = try UserInputFile.contents(of: path) else { return nil }
+            guard !UploadSourceFolder.exists(at: path), let data = try UserInputFile.contents(of: path) else {
+                return nil
+            }
             return try TextFileDecoder.decode(data, of: path)
         }
         (self.name, playbook, self.text) = (name, resolved.playbook, resolved.text.text)
@@ -63,7 +65,7 @@ package struct PlaybookFile: Sendable {
 
     /// The text of the built-in playbook `name`, unless there is a file at `path`.
     package static func builtInText(_ path: String, named name: String) -> String? {
-        FileManager.default.fileExists(atPath: path) && !LocalFolder.exists(at: path)
+        FileManager.default.fileExists(atPath: path) && !UploadSourceFolder.exists(at: path)
             ? nil : PlaybookCatalog.text(named: name)
     }
 }

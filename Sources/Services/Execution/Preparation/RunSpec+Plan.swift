@@ -9,10 +9,10 @@ extension RunSpec {
     ///   The plan uses the same bounds when it assigns waves to maintenance windows.
     package init(
         _ plan: Plan,
-        _ jobs: NodePlaybookTasks,
+        _ jobs: PlaybookStepsByNode,
         _ rules: RunExecutionSettings,
         _ timeouts: TimeoutSettings,
-        expecting times: DurationEstimates
+        expecting times: WaveDurationEstimates
     ) {
         let all = jobs.byNode
         self.init(
@@ -52,7 +52,7 @@ extension RunSpec {
 extension ExpectedDurations {
     /// Creates the durations that a run expects from the plan's estimates. Each estimate is a range, and the upper
     /// bound is used.
-    package init(_ times: DurationEstimates) {
+    package init(_ times: WaveDurationEstimates) {
         let recovery = times.recovery.high
         self.init(
             maintenance: .seconds(times.maintenance.high + recovery),

@@ -2,12 +2,12 @@ package import Rollout
 
 /// The last run that this computer has started or taken over, with the run's events.
 package struct LastRun: Sendable {
-    package var record: RunRecord
+    package var record: RunMetadata
     package var events: [RunEvent]
     /// True if another computer took the run over and has ended it.
     package var hasEndedElsewhere = false
 
-    package init(record: RunRecord, events: [RunEvent]) {
+    package init(record: RunMetadata, events: [RunEvent]) {
         self.record = record
         self.events = events
     }

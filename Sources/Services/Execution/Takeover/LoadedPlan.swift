@@ -44,7 +44,7 @@ package struct LoadedPlan: Sendable {
     }
 
     /// Reads the plan of a run.
-    package init(of run: RunRecord) throws { try self.init(text: run.plan, named: "the plan of \(run.id)") }
+    package init(of run: RunMetadata) throws { try self.init(text: run.plan, named: "the plan of \(run.id)") }
 }
 
 extension Plan {

@@ -61,7 +61,7 @@ package enum RunTakeover {
     package static func newHolder(
         in run: String,
         after holder: String,
-        lock: ClusterLock?,
+        lock: ClusterRunLock?,
         stored: StoredRunState?
     ) -> String? {
         if let lock, lock.holder != holder, lock.holder.hasPrefix("\(run) ") {

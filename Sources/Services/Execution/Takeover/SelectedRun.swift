@@ -4,14 +4,14 @@ import Support
 
 /// The run that a command executes: a new one, or the last one in the journal.
 package struct SelectedRun: Sendable {
-    package var record: RunRecord
+    package var record: RunMetadata
     package var plan: Plan
     /// True if no process has started the run before.
     package var isNew = false
     /// True if the run has already ended.
     package var isOver = false
 
-    private init(_ record: RunRecord, _ plan: Plan, isNew: Bool = false, isOver: Bool = false) {
+    private init(_ record: RunMetadata, _ plan: Plan, isNew: Bool = false, isOver: Bool = false) {
         (self.record, self.plan, self.isNew, self.isOver) = (record, plan, isNew, isOver)
     }
 
@@ -46,7 +46,7 @@ package struct SelectedRun: Sendable {
         executing source: LoadedPlan,
         after last: LastRun?,
         commands: (resume: String, abort: String),
-        new: () -> RunRecord,
+        new: () -> RunMetadata,
         note: (String) -> Void
     ) throws {
         guard let last, !last.isAborted, !(last.isOver && last.record.plan != source.text) else {

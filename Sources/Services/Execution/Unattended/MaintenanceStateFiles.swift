@@ -20,9 +20,9 @@ package struct MaintenanceStateFiles: Sendable {
     ///
     /// - Returns: nil if unattended maintenance has never used this state folder.
     /// - Throws: if the file is damaged.
-    package func readRecord() throws -> MaintenanceRecord? {
+    package func readRecord() throws -> UnattendedMaintenanceState? {
         try FileManager.default.contents(atPath: record).map {
-            try JSONDecoder().decode(MaintenanceRecord.self, from: $0)
+            try JSONDecoder().decode(UnattendedMaintenanceState.self, from: $0)
         }
     }
 

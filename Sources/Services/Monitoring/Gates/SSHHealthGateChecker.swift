@@ -68,7 +68,7 @@ package struct SSHHealthGateChecker: Sendable {
         return "the command ended with \(end) on \(target.node): \(line)"
     }
 
-    private func probeSucceeds(_ target: ProbeSettings.Target, from node: String) async throws -> Bool {
+    private func probeSucceeds(_ target: ProbeSettings.ProbeMethod, from node: String) async throws -> Bool {
         let probe = ProbeSettings(workload: "", name: "", target: target, timeout: .seconds(10))
         return try await tunnels.run(probe, from: node) == .good
     }

@@ -47,7 +47,7 @@ package actor ProbeTunnels {
         }
     }
 
-    func run(_ probe: ProbeSettings, from node: String) async throws -> LiveWorkloadProber.Outcome {
+    func run(_ probe: ProbeSettings, from node: String) async throws -> DefaultWorkloadProber.Outcome {
         guard let target = nodes[node] else { return .missed }
         do {
             switch probe.target {
@@ -86,7 +86,7 @@ package actor ProbeTunnels {
         _ body: String?,
         _ timeout: Duration,
         _ target: NodeSSHTarget
-    ) async throws -> LiveWorkloadProber.Outcome {
+    ) async throws -> DefaultWorkloadProber.Outcome {
         guard let url = URLComponents(string: text), let host = url.host else { return .missed }
         let port = url.port ?? (url.scheme == "https" ? 443 : 80)
         let forwarding = try await forwarding(to: host, port, target)
@@ -95,7 +95,7 @@ package actor ProbeTunnels {
         tunnelOptions.connectTo = ("127.0.0.1", forwarding.port)
         let options = tunnelOptions
         do {
-            if try await LiveWorkloadProber.withTimeout(timeout, { try await httpProbe.succeeds(with: options) })
+            if try await DefaultWorkloadProber.withTimeout(timeout, { try await httpProbe.succeeds(with: options) })
                 == true
             {
                 return .good

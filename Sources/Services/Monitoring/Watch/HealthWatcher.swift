@@ -42,7 +42,7 @@ package actor HealthWatcher {
     /// How much of the change of the system clock the watcher has already added to its own clock, `time`. The closure
     /// `clockShift` returns the total change.
     private var appliedShift = Duration.zero
-    private var state = HealthRecordingState()
+    private var state = HealthWatcherState()
     private var hasSnapshot = false
     /// The time up to which the watch is known to have delivered all cluster changes. Nil if `checkLiveness` is nil.
     private var confirmedUntil: Instant?
@@ -100,7 +100,7 @@ package actor HealthWatcher {
 
     private func readLog() async throws {
         let covered = try await log.spans(endingAfter: time.now + flushInterval)
-        state = HealthRecordingState(known: try await log.latest(), coveredIntervals: covered)
+        state = HealthWatcherState(known: try await log.latest(), coveredIntervals: covered)
         if let first = covered.first, let last = covered.last {
             notify(.alreadyRecorded(TimeRange(from: max(first.start, time.now), to: last.end)))
         }

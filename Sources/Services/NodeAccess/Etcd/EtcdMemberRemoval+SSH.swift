@@ -18,7 +18,7 @@ extension EtcdMemberRemoval {
         var reports: [String: EtcdStatusReport] = [:]
         var failures: [String] = []
         let answers = await others.runOnEach { shell, target in
-            try await EtcdGateway.query(target, over: shell, timeout: timeout)
+            try await EtcdGatewayClient.query(target, over: shell, timeout: timeout)
         }
         try Task.checkCancellation()
         for (target, outcome) in answers {
@@ -52,7 +52,7 @@ extension EtcdMemberRemoval {
     /// is unreachable.
     private func answeringAddress(_ machines: ParallelNodeRunner) async throws -> String? {
         let answers = await machines.only(viaNode).runOnEach { shell, target in
-            try await EtcdGateway.answeringAddress(of: member, from: target, over: shell, timeout: Self.timeout)
+            try await EtcdGatewayClient.answeringAddress(of: member, from: target, over: shell, timeout: Self.timeout)
         }
         return try answers.first?.outcome.get()
     }
@@ -78,9 +78,9 @@ extension EtcdMemberRemoval {
     ///
     /// - Returns: the reason why the member still exists. Nil if it is gone.
     private func attempt(_ machine: ParallelNodeRunner) async throws -> String? {
-        let change = EtcdGateway.MembershipChange.remove(member: member.id)
+        let change = EtcdGatewayClient.MembershipChange.remove(member: member.id)
         let answers = await machine.runOnEach { shell, target in
-            try await EtcdGateway.query(target, for: change, over: shell, timeout: Self.timeout)
+            try await EtcdGatewayClient.query(target, for: change, over: shell, timeout: Self.timeout)
         }
         switch try answers.first?.outcome.get() {
         case .report(let report): return report.members.contains { $0.id == member.id } ? "it still counts it" : nil

@@ -88,7 +88,7 @@ package final class EtcdQuorumCheck: QuorumChecker {
 
     private func query(_ target: NodeSSHTarget) async throws -> EtcdQueryResult {
         do {
-            return try await EtcdGateway.query(target, over: shell, timeout: Self.queryTimeout)
+            return try await EtcdGatewayClient.query(target, over: shell, timeout: Self.queryTimeout)
         } catch is CancellationError {
             throw CancellationError()
         } catch {

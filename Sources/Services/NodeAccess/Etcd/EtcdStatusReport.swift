@@ -65,8 +65,8 @@ package struct EtcdStatusReport: Hashable, Sendable {
         (self.members, self.alarms) = (members, alarms)
     }
 
-    /// Parses the last three lines, which are the responses to ``EtcdGateway/statusRequests``. Nil if they are not
-    /// valid etcd responses.
+    /// Parses the last three lines, which are the responses to ``EtcdGatewayClient/statusRequests``. Nil if they are
+    /// not valid etcd responses.
     package init?(_ text: String) {
         let lines = text.split(separator: "\n").suffix(3).map { Data($0.utf8) }
         let decoder = JSONDecoder()

@@ -13,7 +13,7 @@ package struct SSHAccessResolver: Sendable {
     private let flags: SSHAccessFlags
     private let config: SSHConfig
     private let agentSocket: String?
-    private var hosts: [String: Entry] = [:]
+    private var hosts: [String: ResolvedNodeSettings] = [:]
     /// The first error that occurred while the SSH options of a node were resolved. `options()` throws this error
     /// later.
     private var failure: SSHConfigError?
@@ -23,7 +23,7 @@ package struct SSHAccessResolver: Sendable {
     private let ask: (@Sendable (_ question: String) throws -> String)?
     private let note: @Sendable (String) -> Void
 
-    private struct Entry: Sendable {
+    private struct ResolvedNodeSettings: Sendable {
         let resolved: ResolvedSSHHost
         let nodeSettings: NodeSSHSettings
         let address: String?
@@ -43,7 +43,10 @@ package struct SSHAccessResolver: Sendable {
     ) throws {
         (self.settings, self.flags, self.ask, self.note) = (settings, flags, ask, note)
         agentSocket = ProcessInfo.processInfo.environment["SSH_AUTH_SOCK"].flatMap { $0.isEmpty ? nil : $0 }
-        let environment = SSHConfigEnvironment.current(home: NSHomeDirectory(), isInNetwork: LocalNetworks.contain)
+        let environment = SSHConfigSystemAccess.current(
+            home: NSHomeDirectory(),
+            isInNetwork: ThisComputerNetworks.contain
+        )
         var file = settings.ssh.explicitKeys.contains("config") ? settings.ssh.config : nil
         if let named = file, named != "none", !FileManager.default.fileExists(atPath: named) {
             // A missing SSH configuration file is an error, unless the settings name the default `~/.ssh/config`. Many
@@ -74,7 +77,7 @@ package struct SSHAccessResolver: Sendable {
         }
         do {
             let resolved = try config.host(node, options(of: sshOptions), at: sshOptions.host, address: address)
-            hosts[node] = Entry(resolved: resolved, nodeSettings: sshOptions, address: address)
+            hosts[node] = ResolvedNodeSettings(resolved: resolved, nodeSettings: sshOptions, address: address)
             return Self.target(resolved)
         } catch {
             failure = failure ?? error
@@ -141,13 +144,13 @@ package struct SSHAccessResolver: Sendable {
     // MARK: Jump hosts
 
     private func nodeRoute(
-        _ entry: Entry,
+        _ entry: ResolvedNodeSettings,
         _ keys: inout SSHCredentialLoader,
         _ policies: inout HostKeyPolicies
     ) async throws -> SSHNodeShell.Options.NodeSSHRoute {
         let resolved = entry.resolved
         let identity = flags.identity ?? entry.nodeSettings.identity
-        let route: SSHProxyRoute
+        let route: SSHProxyChain
         do { route = try config.route(to: resolved) } catch { throw UserError("\(error)") }
         var sshOptions = SSHNodeShell.Options.NodeSSHRoute(
             auth: .init(

@@ -81,7 +81,7 @@ struct SSHCredentialLoader {
     private mutating func keys(of socket: String?) async -> [SSHPublicKey] {
         guard let socket else { return [] }
         if let known = agentKeys[socket] { return known }
-        let keys = await SSHAgent.keys(socket, on: MultiThreadedEventLoopGroup.singleton)
+        let keys = await SSHAgentKeyLister.keys(socket, on: MultiThreadedEventLoopGroup.singleton)
         agentKeys[socket] = keys
         return keys
     }

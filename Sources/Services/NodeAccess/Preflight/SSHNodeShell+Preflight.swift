@@ -5,7 +5,7 @@ import SSH
 import Support
 
 /// The playbook checks to run on one node before any node is drained.
-package struct NodePreflightTask: Sendable {
+package struct NodePreflightChecks: Sendable {
     package var target: NodeSSHTarget
     package var requires: PlaybookRequirements
     /// The playbook's `needed` script, which checks whether the node needs maintenance. Nil to skip that check.
@@ -41,7 +41,7 @@ extension SSHNodeShell {
     /// Runs the preflight checks on a node, without changing it. A lost connection is a finding, not an error.
     ///
     /// - Throws: `CancellationError`.
-    package func preflight(_ job: NodePreflightTask) async throws -> PlaybookPreflightResult {
+    package func preflight(_ job: NodePreflightChecks) async throws -> PlaybookPreflightResult {
         var result = PlaybookPreflightResult()
         do {
             try await checkRequirements(of: job, &result)
@@ -59,7 +59,7 @@ extension SSHNodeShell {
         return result
     }
 
-    private func checkRequirements(of job: NodePreflightTask, _ result: inout PlaybookPreflightResult) async throws {
+    private func checkRequirements(of job: NodePreflightChecks, _ result: inout PlaybookPreflightResult) async throws {
         let scripts = (job.checks + job.steps).flatMap { $0.scripts.map(\.text) } + [job.needed].compactMap(\.self)
         let interpreters = Set(scripts.map { ScriptInterpreter(of: $0).program }).subtracting(["sh"]).sorted()
         let programs = job.requires.programs + interpreters.map { [$0] }
@@ -84,7 +84,7 @@ extension SSHNodeShell {
         }
     }
 
-    private func checkNeeded(_ job: NodePreflightTask, _ result: inout PlaybookPreflightResult) async throws {
+    private func checkNeeded(_ job: NodePreflightChecks, _ result: inout PlaybookPreflightResult) async throws {
         guard let script = job.needed else { return }
         let answer = try await ask(
             needed: script,
@@ -96,7 +96,7 @@ extension SSHNodeShell {
         if answer.outcome == .failed { result.add(.neededFailed(answer.cause)) }
     }
 
-    private func runChecks(of job: NodePreflightTask, _ result: inout PlaybookPreflightResult) async throws {
+    private func runChecks(of job: NodePreflightChecks, _ result: inout PlaybookPreflightResult) async throws {
         // Skip the test upload if there are no preflight scripts and this check is part of a run (`keepsUploads`). The
         // run uploads the files next anyway, and stops if a file is missing.
         if job.checks.isEmpty, job.keepsUploads { return }
@@ -122,7 +122,7 @@ extension SSHNodeShell {
         _ result: inout PlaybookPreflightResult
     ) async throws {
         let (end, tail) = try await executeWithoutLock(check, on: node, variables)
-        let version = variables[PlaybookEnvironment.targetVersionName] ?? ""
+        let version = variables[ScriptEnvironmentVariables.targetVersionName] ?? ""
         let (hasObstacle, lastLine) = result.parse(tail.text, version: version)
         let title = "the check \u{201C}\(check.name)\u{201D}"
         if tail.isTruncated {
@@ -152,7 +152,7 @@ extension SSHNodeShell {
         on node: NodeSSHTarget,
         _ variables: [String: String]
     ) async throws -> (RemoteScriptResult, ScriptOutputTail) {
-        var work = NodeStepContext(step: step, node: node, variables: variables, rebootTimeout: .zero)
+        var work = PlaybookStepExecution(step: step, node: node, variables: variables, rebootTimeout: .zero)
         work.takesLock = false
         let tail = ScriptOutputTail(secrets: options.allSecrets, limit: Self.maxCheckOutputBytes)
         let end = try await executeRetryingOnce(step.run ?? "", work, tail)

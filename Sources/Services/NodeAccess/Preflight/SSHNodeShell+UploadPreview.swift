@@ -22,12 +22,17 @@ extension SSHNodeShell {
     ///
     /// - Returns: nil if the job has no files or no preflight scripts.
     /// - Throws: ``UploadError`` for a file that is missing locally or does not fit on the node.
-    func makeUploadPreview(for job: NodePreflightTask) async throws -> UploadPreviewFolder? {
+    func makeUploadPreview(for job: NodePreflightChecks) async throws -> UploadPreviewFolder? {
         var links: [String: String] = [:]
         var sent: [String] = []
         do {
             for (variables, step) in job.variablesPerHop.flatMap({ round in job.steps.map { (round, $0) } }) {
-                var work = NodeStepContext(step: step, node: job.target, variables: variables, rebootTimeout: .zero)
+                var work = PlaybookStepExecution(
+                    step: step,
+                    node: job.target,
+                    variables: variables,
+                    rebootTimeout: .zero
+                )
                 work.takesLock = false
                 for transfer in try await transfers(of: work) where !job.checks.isEmpty && links[transfer.target] == nil
                 {
@@ -68,7 +73,7 @@ extension SSHNodeShell {
         return folder
     }
 
-    func remove(_ preview: UploadPreviewFolder, of job: NodePreflightTask) async throws {
+    func remove(_ preview: UploadPreviewFolder, of job: NodePreflightChecks) async throws {
         let paths = [preview.folder].filter { !$0.isEmpty } + (job.keepsUploads ? [] : preview.uploadedPaths)
         // Remove the staging folders only if they are empty. `rmdir` fails for a folder that still has uploaded files,
         // and that failure is ignored.

@@ -10,7 +10,7 @@ package struct DeadMachineController: Sendable {
     /// The controller's state that survives a restart of the process or its pod. Older Evenkeel versions wrote only the
     /// JSON keys `freed` and `told`.
     private struct PersistedState: Codable {
-        struct ReleasedNode: Codable {
+        struct EvacuatedNode: Codable {
             var node: String
             var at: Instant
             /// For each workload that needs a quorum: how many of its pods ran on the dead node.
@@ -22,7 +22,7 @@ package struct DeadMachineController: Sendable {
             }
         }
 
-        var released: [ReleasedNode] = []
+        var released: [EvacuatedNode] = []
         /// The last notification text for each node. It prevents queueing the same notification twice.
         var lastNotices: [String: String] = [:]
         /// The notifications that are not yet delivered to all of their hooks (webhooks or commands).
@@ -66,7 +66,7 @@ package struct DeadMachineController: Sendable {
         for node in unresponsive {
             let pods = cluster.pods.filter { $0.node == node.name && $0.isEvictable }
             if pods.isEmpty { continue }
-            let released = PersistedState.ReleasedNode(
+            let released = PersistedState.EvacuatedNode(
                 node: node.name,
                 at: now,
                 votingMembers: Self.votingMembers(among: pods, of: cluster)
@@ -90,7 +90,7 @@ package struct DeadMachineController: Sendable {
 
     /// Removes the pods from a dead node, but first records the node in the saved state. So even if this process dies,
     /// the node counts toward the limits on nodes per day and on lost quorum members.
-    private mutating func releasePods(_ released: PersistedState.ReleasedNode, _ node: Node) async throws {
+    private mutating func releasePods(_ released: PersistedState.EvacuatedNode, _ node: Node) async throws {
         let before = record.released
         record.released = before.filter { $0.node != node.name } + [released]
         try await save()
@@ -120,7 +120,7 @@ package struct DeadMachineController: Sendable {
 
     /// True if the quorum members (pods) that were removed from a dead node must still be counted as lost. They count
     /// as lost while the node is not Ready, or while their workload has too few members.
-    private static func stillAffectsQuorum(_ released: PersistedState.ReleasedNode, in cluster: Cluster) -> Bool {
+    private static func stillAffectsQuorum(_ released: PersistedState.EvacuatedNode, in cluster: Cluster) -> Bool {
         if released.votingMembers.isEmpty { return false }
         if cluster.node(released.node)?.ready == false { return true }
         return cluster.workloads.keys.contains { workload in
@@ -147,7 +147,7 @@ package struct DeadMachineController: Sendable {
 
     /// Describes the limit that would be exceeded by removing the pods from this dead node. There are two limits: a
     /// maximum number of nodes in 24 hours, and never the majority of a quorum's members. Nil if no limit is exceeded.
-    private func exceededLimit(by next: PersistedState.ReleasedNode, in cluster: Cluster) -> String? {
+    private func exceededLimit(by next: PersistedState.EvacuatedNode, in cluster: Cluster) -> String? {
         let others = record.released.filter { $0.node != next.node }
         if others.count(where: { next.at.since($0.at) < Self.day }) >= settings.perDay {
             return "`deadMachines.perDay` allows \(settings.perDay.counted("node")) in 24 hours"

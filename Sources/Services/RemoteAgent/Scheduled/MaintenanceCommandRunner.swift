@@ -50,16 +50,16 @@ package struct MaintenanceCommandRunner: ScheduledMaintenanceActions {
     /// Loads the scheduler's state, or an empty state if the file is damaged. An empty state loses little information.
     /// The run's own data says who stopped the run, and the playbook's `needed` script finds the nodes that still need
     /// maintenance.
-    package func loadRecord() async throws -> MaintenanceRecord {
-        guard let text = try await context.record(named: Self.recordName) else { return MaintenanceRecord() }
-        do { return try JSONDecoder().decode(MaintenanceRecord.self, from: Data(text.utf8)) } catch {
+    package func loadRecord() async throws -> UnattendedMaintenanceState {
+        guard let text = try await context.record(named: Self.recordName) else { return UnattendedMaintenanceState() }
+        do { return try JSONDecoder().decode(UnattendedMaintenanceState.self, from: Data(text.utf8)) } catch {
             DebugLog.dropped(error)
             log("\(files.record) is damaged, so the outcomes of earlier windows are lost")
-            return MaintenanceRecord()
+            return UnattendedMaintenanceState()
         }
     }
 
-    package func save(_ record: MaintenanceRecord) async throws {
+    package func save(_ record: UnattendedMaintenanceState) async throws {
         let encoder = JSONEncoder()
         encoder.outputFormatting = .sortedKeys
         try await context.store(String(decoding: try encoder.encode(record), as: UTF8.self), named: Self.recordName)
@@ -67,7 +67,7 @@ package struct MaintenanceCommandRunner: ScheduledMaintenanceActions {
 
     // MARK: The last run
 
-    package func lastRun() async throws -> RunSummary? {
+    package func lastRun() async throws -> UnattendedRunSummary? {
         guard let run = try await context.lastRun() else { return nil }
         var summary = run.summary
         summary.isOnlyInCluster = !run.isLocal
@@ -80,14 +80,14 @@ package struct MaintenanceCommandRunner: ScheduledMaintenanceActions {
     /// Finds the scheduled maintenance that started a run, for older Evenkeel versions that did not record it. Compares
     /// the run's plan with the saved plan files. A newly started pod has no plan files, so it compares the playbooks
     /// instead.
-    private func entry(ofOlderRun run: RecordedRun) async throws -> ScheduledMaintenance? {
+    private func entry(ofOlderRun run: RunResumeData) async throws -> ScheduledMaintenance? {
         try await entries().first { entry in
             guard run.isLocal else { return try usesPlaybook(run, playbookOf: entry) }
             return FileManager.default.contents(atPath: planFile(of: entry)) == Data(run.plan.utf8)
         }
     }
 
-    package func isCurrent(_ summary: RunSummary, for entry: ScheduledMaintenance) async throws -> Bool {
+    package func isCurrent(_ summary: UnattendedRunSummary, for entry: ScheduledMaintenance) async throws -> Bool {
         guard let run = try await context.lastRun(), run.summary.id == summary.id else { return false }
         let selector = try LoadedPlan(text: run.plan, named: summary.id).plan.request.selector
         return try usesPlaybook(run, playbookOf: entry)
@@ -96,7 +96,7 @@ package struct MaintenanceCommandRunner: ScheduledMaintenanceActions {
 
     /// True if the run has the same playbook and inputs as the scheduled maintenance `entry`. File paths may differ,
     /// because a plan makes them absolute.
-    private func usesPlaybook(_ run: RecordedRun, playbookOf entry: ScheduledMaintenance) throws -> Bool {
+    private func usesPlaybook(_ run: RunResumeData, playbookOf entry: ScheduledMaintenance) throws -> Bool {
         let current = try playbook(of: entry)
         guard let planned = run.playbook, planned.text == current.text, planned.inputs.count == current.inputs.count
         else { return false }
@@ -105,7 +105,11 @@ package struct MaintenanceCommandRunner: ScheduledMaintenanceActions {
         }
     }
 
-    package func resume(_ summary: RunSummary, of entry: ScheduledMaintenance?, startsWaves: Bool) async throws {
+    package func resume(
+        _ summary: UnattendedRunSummary,
+        of entry: ScheduledMaintenance?,
+        startsWaves: Bool
+    ) async throws {
         var arguments = ["resume", "--quiet"] + (startsWaves ? [] : ["--start-no-wave"])
         arguments += entry.map(Self.maintenanceArguments) ?? ["--maintenance=\(summary.conditions?.maintenance ?? "")"]
         if let run = try await context.lastRun(), !run.isLocal {
@@ -127,7 +131,7 @@ package struct MaintenanceCommandRunner: ScheduledMaintenanceActions {
 
     /// Aborts a stopped run, but only if the run's latest state is on this computer. A run that is stored only in the
     /// cluster needs no abort. It has no node out of service, so it does not block a new run.
-    package func discard(_ summary: RunSummary) async throws {
+    package func discard(_ summary: UnattendedRunSummary) async throws {
         guard try await context.lastRun()?.isLocal == true else { return }
         try await runCommand(["abort", "--quiet", "--maintenance=\(summary.conditions?.maintenance ?? "")"])
     }

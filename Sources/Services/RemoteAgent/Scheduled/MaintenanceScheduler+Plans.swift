@@ -22,7 +22,7 @@ extension MaintenanceScheduler {
     ///
     /// - Parameter waiting: an earlier run that has stopped and has no node out of service. The earlier run is aborted
     ///   only if the new plan has work to do.
-    mutating func start(_ entry: ScheduledMaintenance, inPlaceOf waiting: RunSummary?) async throws {
+    mutating func start(_ entry: ScheduledMaintenance, inPlaceOf waiting: UnattendedRunSummary?) async throws {
         guard let window = record.open?[entry.name] else { return }
         if window.isWorkDone { return try await checkDoneNodes(of: entry, window) }
         let finishedNodes = Set(record.maintainedNodes?[entry.name] ?? [])
@@ -79,7 +79,7 @@ extension MaintenanceScheduler {
     /// according to the playbook's `needed` script. Such a node is not maintained again in this window.
     private mutating func checkDoneNodes(
         of entry: ScheduledMaintenance,
-        _ window: MaintenanceRecord.OpenWindow
+        _ window: UnattendedMaintenanceState.CurrentWindowProgress
     ) async throws {
         let plan = try await actions.plan(entry, excluding: window.skippedNodes.sorted())
         let reason = "it still needs the maintenance after its turn: look at what the playbook's `needed` finds there"

@@ -19,13 +19,17 @@ extension MaintenanceScheduler {
     /// request file, the saved state survives a replacement of Evenkeel's pod.
     ///
     /// - Parameter run: the last run, if it has not ended.
-    mutating func recordPauseRequest(of run: RunSummary?) async throws {
+    mutating func recordPauseRequest(of run: UnattendedRunSummary?) async throws {
         if let pause = record.pause, run?.id != pause.run || run?.sessionCount != pause.sessionCount {
             record.pause = nil
         }
         guard let who = actions.pauseRequest, run?.state != .running else { return }
         if let run {
-            record.pause = MaintenanceRecord.PendingPauseRequest(run: run.id, sessionCount: run.sessionCount, who: who)
+            record.pause = UnattendedMaintenanceState.PendingPauseRequest(
+                run: run.id,
+                sessionCount: run.sessionCount,
+                who: who
+            )
         } else {
             // The user has requested a pause, but there is no run to pause. The request came before a run started, or
             // just as a run ended. So skip the current maintenance window instead. The next window starts as usual.
@@ -37,7 +41,7 @@ extension MaintenanceScheduler {
         try actions.clearPauseRequest()
     }
 
-    mutating func handle(_ run: RunSummary) async throws -> UnfinishedRunResult {
+    mutating func handle(_ run: UnattendedRunSummary) async throws -> UnfinishedRunResult {
         guard case .stopped(var stop) = run.state else {
             return blockDueEntries(because: "another run is at work: \(run.id)")
         }
@@ -69,7 +73,7 @@ extension MaintenanceScheduler {
 
     /// Whether the run still matches the settings of its scheduled maintenance. Nil if the settings or the playbook
     /// cannot be read.
-    private func isCurrent(_ run: RunSummary, for entry: ScheduledMaintenance?) async -> Bool? {
+    private func isCurrent(_ run: UnattendedRunSummary, for entry: ScheduledMaintenance?) async -> Bool? {
         guard let entry else { return areEntriesStale ? nil : false }
         return await tryOrLog { try await actions.isCurrent(run, for: entry) }
     }
@@ -77,8 +81,8 @@ extension MaintenanceScheduler {
     /// Resumes the run only to finish the nodes that are out of service, even outside a maintenance window. Exception:
     /// a run that has stopped because its maintenance window ended waits for the next window.
     private mutating func finishOutNodes(
-        of run: RunSummary,
-        _ stop: RunSummary.StopCause,
+        of run: UnattendedRunSummary,
+        _ stop: UnattendedRunSummary.StopCause,
         _ name: String,
         _ entry: ScheduledMaintenance?
     ) async throws -> UnfinishedRunResult {
@@ -96,7 +100,8 @@ extension MaintenanceScheduler {
         return .acted
     }
 
-    private mutating func tryDiscard(_ run: RunSummary, as reason: String) async throws -> UnfinishedRunResult {
+    private mutating func tryDiscard(_ run: UnattendedRunSummary, as reason: String) async throws -> UnfinishedRunResult
+    {
         guard record.retry.allowsRetry(at: time.now) else {
             return blockDueEntries(because: "\(run.id) cannot be given up")
         }
@@ -106,7 +111,7 @@ extension MaintenanceScheduler {
 
     /// Aborts a run that has no node out of service. Only the run's plan is lost: the scheduler later makes a new plan
     /// for the remaining nodes.
-    mutating func discard(_ run: RunSummary, as reason: String) async throws {
+    mutating func discard(_ run: UnattendedRunSummary, as reason: String) async throws {
         let name = run.conditions?.maintenance ?? Self.generalNoticeName
         actions.log("\(name): \(run.id) is given up, as \(reason)")
         // If a user aborts a run, the run's maintenance window is recorded as skipped. Here the scheduler itself aborts
@@ -121,7 +126,10 @@ extension MaintenanceScheduler {
         record.discardedRun = record.lastRun
     }
 
-    private mutating func waitForPerson(_ run: RunSummary, _ stop: RunSummary.StopCause) -> UnfinishedRunResult {
+    private mutating func waitForPerson(
+        _ run: UnattendedRunSummary,
+        _ stop: UnattendedRunSummary.StopCause
+    ) -> UnfinishedRunResult {
         let reason = record.pause.map { "it was paused by \($0.who)" } ?? run.reason
         let option = run.isOnlyInCluster ? " --from-cluster" : ""
         let text =
@@ -147,9 +155,9 @@ extension MaintenanceScheduler {
 
     /// Updates the saved state of the run's maintenance window with the progress that the run has made since the
     /// scheduler's last poll.
-    mutating func recordProgress(for run: RunSummary?) {
+    mutating func recordProgress(for run: UnattendedRunSummary?) {
         let known = record.lastRun?.id == run?.id ? record.lastRun : nil
-        record.lastRun = run.map(MaintenanceRecord.LastSeenProgress.init)
+        record.lastRun = run.map(UnattendedMaintenanceState.LastSeenProgress.init)
         record.mayHaveNodesOut = run.flatMap {
             $0.state == .running || !$0.isOver && !$0.cordonedNodes.isEmpty ? true : nil
         }
@@ -176,7 +184,7 @@ extension MaintenanceScheduler {
     }
 }
 
-extension RunSummary {
+extension UnattendedRunSummary {
     /// A suffix for notices that lists the nodes that are out of service. Empty if there are none.
     var outOfServiceSuffix: String {
         cordonedNodes.isEmpty ? "" : "; out of service: \(cordonedNodes.joined(separator: ", "))"

@@ -100,7 +100,7 @@ extension MaintenanceScheduler {
     /// file stays unreadable, the caller stops the run. The user's broken edit may have been an attempt to pause the
     /// maintenance.
     private func entriesRetryingOnce() async throws -> [ScheduledMaintenance] {
-        do { return try await actions.entries() } catch  where !(error is AgentOrderRejectedError) {
+        do { return try await actions.entries() } catch  where !(error is WorkOrderRejectedError) {
             DebugLog.dropped(error)
             try await time.sleep(until: time.now + Self.watchInterval)
             return try await actions.entries()

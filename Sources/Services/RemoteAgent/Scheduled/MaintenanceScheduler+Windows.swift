@@ -71,7 +71,7 @@ extension MaintenanceScheduler {
         let name = entry.name
         if record.open?[name] == nil {
             if record.done[name] == closing { return }
-            record.open.set(MaintenanceRecord.OpenWindow(closing: closing), for: name)
+            record.open.set(UnattendedMaintenanceState.CurrentWindowProgress(closing: closing), for: name)
             // Forget which notifications were sent, so that a lasting problem is reported again in each maintenance
             // window.
             record.sentNotifications[name] = nil

@@ -20,7 +20,7 @@ package struct MaintenanceScheduler: Sendable {
 
     let actions: any ScheduledMaintenanceActions
     let time: any WallClock
-    var record = MaintenanceRecord()
+    var record = UnattendedMaintenanceState()
     private var isLoaded = false
     /// The scheduled maintenances from the last successful read of the settings. While the settings are unreadable,
     /// this list is used to record a result for each maintenance window.
@@ -87,10 +87,10 @@ package struct MaintenanceScheduler: Sendable {
     /// Reads the scheduled maintenances, the last run and the clock, and updates the scheduler's state.
     ///
     /// - Returns: the last run, if it has not ended.
-    mutating func refreshState() async throws -> RunSummary? {
+    mutating func refreshState() async throws -> UnattendedRunSummary? {
         try await loadRecord()
         let readError = try await readEntries()
-        let last: RunSummary?
+        let last: UnattendedRunSummary?
         do { last = try await actions.lastRun() } catch {
             try Task.checkCancellation()
             updateWindows()
@@ -179,7 +179,7 @@ package struct MaintenanceScheduler: Sendable {
 
     /// Records a failure to finish or abort a run, and delays the retry. The retry happens even if no maintenance
     /// window is open.
-    mutating func recordFailure(_ error: any Error, of run: RunSummary) throws {
+    mutating func recordFailure(_ error: any Error, of run: UnattendedRunSummary) throws {
         try Task.checkCancellation()
         failure = "\(error)"
         let text = "\(run.id) cannot be brought to an end: \(error)\(run.outOfServiceSuffix)"
@@ -239,7 +239,7 @@ package struct MaintenanceScheduler: Sendable {
     }
 }
 
-extension MaintenanceRecord.RetryBackoff? {
+extension UnattendedMaintenanceState.RetryBackoff? {
     /// The retry delay doubles after each failure, up to this limit.
     private static var maxRetryDelay: Duration { .seconds(600) }
 
@@ -260,6 +260,6 @@ extension MaintenanceRecord.RetryBackoff? {
         )
         let delay = failures == 1 && isFirstFree ? .zero : pause
         DebugLog.retry("maintenance", attempt: failures, delay: delay, reason: "the plan or the run failed")
-        self = MaintenanceRecord.RetryBackoff(failures: failures, notBefore: now + delay)
+        self = UnattendedMaintenanceState.RetryBackoff(failures: failures, notBefore: now + delay)
     }
 }

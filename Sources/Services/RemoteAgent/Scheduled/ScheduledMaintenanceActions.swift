@@ -84,10 +84,10 @@ package protocol ScheduledMaintenanceActions: HookNotificationSender {
     /// Reads the scheduled maintenances. They come from the settings file. For the agent, they come from an order (a
     /// signed instruction), as long as that order has enough valid signatures.
     func entries() async throws -> [ScheduledMaintenance]
-    func loadRecord() async throws -> MaintenanceRecord
+    func loadRecord() async throws -> UnattendedMaintenanceState
     /// Stores the scheduler's state. The scheduler also calls this at the end of each poll, so a failed write is
     /// retried.
-    func save(_ record: MaintenanceRecord) async throws
+    func save(_ record: UnattendedMaintenanceState) async throws
     /// Records the time of the scheduler's latest poll, to show that the scheduler is alive.
     func recordPoll(at now: Instant)
     /// How far the system clock has been changed since this process started.
@@ -95,9 +95,9 @@ package protocol ScheduledMaintenanceActions: HookNotificationSender {
 
     /// The cluster's last run. Older Evenkeel versions did not record which scheduled maintenance started a run. For
     /// such a run, the maintenance is found by comparing plans.
-    func lastRun() async throws -> RunSummary?
+    func lastRun() async throws -> UnattendedRunSummary?
     /// Whether the run uses the same playbook and inputs that the scheduled maintenance `entry` has now.
-    func isCurrent(_ run: RunSummary, for entry: ScheduledMaintenance) async throws -> Bool
+    func isCurrent(_ run: UnattendedRunSummary, for entry: ScheduledMaintenance) async throws -> Bool
     /// The name of the user who has requested a pause with `evenkeel pause`. Nil if no request is pending.
     var pauseRequest: String? { get }
     func clearPauseRequest() throws
@@ -116,7 +116,7 @@ package protocol ScheduledMaintenanceActions: HookNotificationSender {
     /// - Parameters:
     ///   - entry: the scheduled maintenance that started the run. Nil if it no longer exists.
     ///   - startsWaves: if false, the run starts no new wave, and only finishes the nodes that are out of service.
-    func resume(_ run: RunSummary, of entry: ScheduledMaintenance?, startsWaves: Bool) async throws
+    func resume(_ run: UnattendedRunSummary, of entry: ScheduledMaintenance?, startsWaves: Bool) async throws
     /// Aborts a stopped run that has no node out of service.
-    func discard(_ run: RunSummary) async throws
+    func discard(_ run: UnattendedRunSummary) async throws
 }

@@ -5,8 +5,8 @@ package import Planning
 import Support
 
 /// The cluster's last run, with the data that ``MaintenanceCommandRunner`` needs to resume it.
-package struct RecordedRun: Sendable {
-    package var summary: RunSummary
+package struct RunResumeData: Sendable {
+    package var summary: UnattendedRunSummary
     package var playbook: EmbeddedPlaybook?
     /// The text of the run's plan file.
     package var plan: String
@@ -14,7 +14,7 @@ package struct RecordedRun: Sendable {
     /// of its state that is stored in the cluster.
     package var isLocal: Bool
 
-    package init(summary: RunSummary, playbook: EmbeddedPlaybook?, plan: String, isLocal: Bool) {
+    package init(summary: UnattendedRunSummary, playbook: EmbeddedPlaybook?, plan: String, isLocal: Bool) {
         (self.summary, self.playbook, self.plan, self.isLocal) = (summary, playbook, plan, isLocal)
     }
 }
@@ -26,7 +26,7 @@ package protocol ScheduledMaintenanceContext: HookNotificationSender {
     func settings() throws -> Settings
     /// Returns the digest that identifies the playbook. See ``Planning/EmbeddedPlaybook/digest``.
     func digest(of playbook: EmbeddedPlaybook) -> String
-    func lastRun() async throws -> RecordedRun?
+    func lastRun() async throws -> RunResumeData?
     /// Reads a state file of the scheduler from the state folder. If Evenkeel runs in a newly started pod, reads the
     /// copy in the cluster instead.
     ///

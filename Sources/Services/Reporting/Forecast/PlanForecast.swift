@@ -10,15 +10,15 @@ package import Planning
 package struct PlanForecast: Hashable, Sendable {
     /// The expected impact of a plan on one workload. Each duration is estimated as a range from a low to a high value.
     package struct WorkloadImpact: Hashable, Sendable {
-        package var down = TimeEstimate(low: 0, high: 0)
-        package var belowDesired = TimeEstimate(low: 0, high: 0)
+        package var down = EstimatedDurationRange(low: 0, high: 0)
+        package var belowDesired = EstimatedDurationRange(low: 0, high: 0)
         /// The number of pods that the plan moves.
         package var moves = 0
     }
 
     package private(set) var impacts: [WorkloadID: WorkloadImpact] = [:]
 
-    package init(_ plan: Plan, on cluster: Cluster, _ estimates: DurationEstimates) {
+    package init(_ plan: Plan, on cluster: Cluster, _ estimates: WaveDurationEstimates) {
         for wave in plan.waves {
             let pods = wave.moves.compactMap { move in cluster.pod(move.pod).map { (pod: $0, move: move) } }
             let groups = Dictionary(grouping: pods) { $0.pod.workload }
@@ -54,7 +54,7 @@ package struct PlanForecast: Hashable, Sendable {
 }
 
 extension PlanForecast.WorkloadImpact {
-    fileprivate mutating func add(_ count: Int, of wanted: Int, atOnce: Int, for time: TimeEstimate) {
+    fileprivate mutating func add(_ count: Int, of wanted: Int, atOnce: Int, for time: EstimatedDurationRange) {
         var left = count
         while left > 0 {
             let away = min(left, atOnce)
@@ -75,14 +75,14 @@ package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
     /// True if downtime from planned maintenance counts against the error budget.
     package var plannedCounts: Bool
     /// The sum of the expected downtimes of the objective's workloads.
-    package var secondsDown: TimeEstimate
-    package var secondsBelowDesired: TimeEstimate
+    package var secondsDown: EstimatedDurationRange
+    package var secondsBelowDesired: EstimatedDurationRange
     /// The error budget: the downtime in seconds that the objective (SLO) allows in its rolling period, summed over all
     /// its workloads.
     package var secondsAllowed: Double
     /// The expected downtime as a fraction of `secondsAllowed`. 0 if the objective does not count downtime from planned
     /// maintenance.
-    package var spentShare: TimeEstimate
+    package var spentShare: EstimatedDurationRange
     /// The workloads of the objective that are expected to be down.
     package var downWorkloads: [String]
 
@@ -100,11 +100,11 @@ package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
         target = named.objective.availability
         windowSeconds = named.objective.window.seconds
         plannedCounts = named.objective.countsPlanned
-        secondsDown = effects.reduce(TimeEstimate(low: 0, high: 0)) { $0 + $1.down }
-        secondsBelowDesired = effects.reduce(TimeEstimate(low: 0, high: 0)) { $0 + $1.belowDesired }
+        secondsDown = effects.reduce(EstimatedDurationRange(low: 0, high: 0)) { $0 + $1.down }
+        secondsBelowDesired = effects.reduce(EstimatedDurationRange(low: 0, high: 0)) { $0 + $1.belowDesired }
         secondsAllowed = allowed
         let scale = named.objective.countsPlanned ? 1 / allowed : 0
-        spentShare = TimeEstimate(low: secondsDown.low * scale, high: secondsDown.high * scale)
+        spentShare = EstimatedDurationRange(low: secondsDown.low * scale, high: secondsDown.high * scale)
         downWorkloads = zip(matching, effects).filter { $0.1.down.high > 0 }.map { "\($0.0.namespace)/\($0.0.name)" }
     }
 
@@ -137,7 +137,7 @@ package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
         return table
     }
 
-    private static func range(_ time: TimeEstimate) -> String {
+    private static func range(_ time: EstimatedDurationRange) -> String {
         if time.high == 0 { return "0 s" }
         let (low, high) = (ReportNumberFormatter.duration(time.low), ReportNumberFormatter.duration(time.high))
         return low == high ? low : "\(low) to \(high)"

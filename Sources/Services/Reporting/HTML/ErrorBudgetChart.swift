@@ -7,7 +7,7 @@ struct ErrorBudgetChart {
     let objective: AvailabilityReport.SLOResult
     /// The JSON path of the availability objective within the report's JSON data.
     let path: String
-    let page: HTMLPageContext
+    let page: HTMLPageFormatter
 
     private static let (left, right, top, bottom) = (56.0, 990.0, 12.0, 150.0)
 
@@ -68,7 +68,7 @@ struct ErrorBudgetChart {
         return ("\(path)H\(Self.right)" as HTMLMarkup).text
     }
 
-    static func legend(_ page: HTMLPageContext) -> HTMLMarkup {
+    static func legend(_ page: HTMLPageFormatter) -> HTMLMarkup {
         page.legend([
             ("<path class=\"left\" d=\"M0 5H18\"/>", "Error budget left"),
             ("<line class=\"ideal\" x1=\"0\" y1=\"5\" x2=\"18\" y2=\"5\"/>", "even pace"),

@@ -8,14 +8,14 @@ import Rollout
 /// A long run is split into parts that each fit on one printed page.
 package struct GanttChart {
     private let run: AvailabilityReport.Run
-    private let page: HTMLPageContext
+    private let page: HTMLPageFormatter
 
     private static let maxRows = 600
     /// The number of rows that fit on an A4 page.
     private static let rowsPerPage = 80
     private static let (label, right, top) = (210.0, 988.0, 26.0)
 
-    package init(run: AvailabilityReport.Run, page: HTMLPageContext) { (self.run, self.page) = (run, page) }
+    package init(run: AvailabilityReport.Run, page: HTMLPageFormatter) { (self.run, self.page) = (run, page) }
 
     /// The chart as HTML. Empty if no node was taken out of service.
     package var markup: HTMLMarkup {

@@ -157,7 +157,7 @@ extension HTMLReportPage {
     }
 }
 
-extension HTMLPageContext {
+extension HTMLPageFormatter {
     /// Returns all entries if they fit in the table. Otherwise returns only the entries with the longest duration, as
     /// given by `length`.
     func limitEntries<Entry>(_ entries: [Entry], by length: (Entry) -> Double) -> (entries: [Entry], omits: Bool) {

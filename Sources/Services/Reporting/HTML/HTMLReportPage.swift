@@ -5,7 +5,7 @@ import Support
 /// details.
 package struct HTMLReportPage {
     let report: AvailabilityReport
-    let page: HTMLPageContext
+    let page: HTMLPageFormatter
 
     /// Limits for the number of readiness charts on the page. Up to `maxCharts` affected workloads each get their own
     /// chart. With more affected workloads, the page shows one overview chart and only `maxChartsWithOverview`
@@ -13,7 +13,7 @@ package struct HTMLReportPage {
     private static let (maxCharts, maxChartsWithOverview) = (12, 6)
 
     package static func render(_ report: AvailabilityReport, language: ReportLanguage) -> String {
-        HTMLReportPage(report: report, page: HTMLPageContext(report, language)).text
+        HTMLReportPage(report: report, page: HTMLPageFormatter(report, language)).text
     }
 
     private var text: String {
@@ -91,7 +91,7 @@ package struct HTMLReportPage {
         let (totals, before) = (report.totals, report.previous?.totals)
         let seen = page.localize("seen … of the time", page.coverage(totals.coverage ?? 0, at: "totals.coverage"))
         let availabilityMarkup = page.percent(totals.availability, at: "totals.availability")
-        func earlier(_ figure: ReportNumber, _ key: String) -> HTMLMarkup {
+        func earlier(_ figure: ReportNumericValue, _ key: String) -> HTMLMarkup {
             before == nil ? "" : "<br>\(page.localize("Period before")): \(page.figure(figure, at: "before.\(key)"))"
         }
         let count: HTMLMarkup =

@@ -5,7 +5,7 @@ import Availability
 struct OutageOverviewChart {
     /// The workloads that were down, or had fewer healthy pods than their PDB requires.
     let workloads: [AvailabilityReport.Workload]
-    let page: HTMLPageContext
+    let page: HTMLPageFormatter
 
     private static let maxRows = 400
     /// The number of rows that fit on an A4 page.
@@ -14,7 +14,7 @@ struct OutageOverviewChart {
 
     private struct Row {
         var name: String
-        var segments: [ReadinessInterval]
+        var segments: [ConstantReadinessInterval]
     }
 
     /// The chart as HTML. Empty if no workload was down or violated its PDB.
@@ -67,7 +67,7 @@ struct OutageOverviewChart {
     }
 }
 
-extension HTMLPageContext {
+extension HTMLPageFormatter {
     /// Renders a note that explains the pale parts of the chart, if there are any. In a pale part, a workload's health
     /// changed too often to draw each change.
     func mergedIntervalsNote(_ workloads: some Sequence<AvailabilityReport.Workload>) -> HTMLMarkup {

@@ -6,7 +6,7 @@ struct ReadinessChart {
     let workload: AvailabilityReport.Workload
     /// The path of the workload's figures in the report's JSON.
     let path: String
-    let page: HTMLPageContext
+    let page: HTMLPageFormatter
 
     private static let (left, right, top, bottom) = (46.0, 990.0, 10.0, 130.0)
 
@@ -49,7 +49,7 @@ struct ReadinessChart {
 
     /// Returns the time range that the chart shows. The range begins shortly before the workload was first degraded,
     /// and ends shortly after it was last degraded.
-    private func degradedInterval(_ pieces: [ReadinessInterval]) -> TimeRange? {
+    private func degradedInterval(_ pieces: [ConstantReadinessInterval]) -> TimeRange? {
         let bad = pieces.filter(\.isDegraded)
         guard let first = bad.first?.interval.start, let last = bad.last?.interval.end else { return nil }
         let margin = max(.seconds(15), last.since(first) / 8)
@@ -74,7 +74,7 @@ struct ReadinessChart {
 
     /// Draws one time segment of the chart as a block. The block is grey if the workload was not observed, and red if
     /// it was down. Otherwise its height shows the number of healthy pods.
-    private func block(_ piece: ReadinessInterval, _ axis: TimeAxis, _ maxCount: Int) -> HTMLMarkup {
+    private func block(_ piece: ConstantReadinessInterval, _ axis: TimeAxis, _ maxCount: Int) -> HTMLMarkup {
         let x = axis.x(piece.interval.start)
         let width = max(piece.isDegraded ? 3 : 1, axis.x(piece.interval.end) - x)
         let top = piece.isDown ? Self.top : piece.healthy.map { y($0, maxCount) } ?? Self.top
@@ -110,7 +110,7 @@ struct ReadinessChart {
         return path.isEmpty ? "" : "<path class=\"\(style)\" d=\"\(path)\"/>"
     }
 
-    static func legend(_ page: HTMLPageContext) -> HTMLMarkup {
+    static func legend(_ page: HTMLPageFormatter) -> HTMLMarkup {
         page.legend(
             [("healthy", "Healthy pods"), ("keep", "Budget")].map { ("<path class=\"\($0.0)\" d=\"M0 5H18\"/>", $0.1) }
                 + [("down", "Down"), ("below", "Below budget"), ("gap", "Unobserved")].map {

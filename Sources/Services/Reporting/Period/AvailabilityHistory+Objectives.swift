@@ -72,7 +72,7 @@ extension AvailabilityHistory {
         _ objective: AvailabilitySLO,
         of workloads: [WorkloadID],
         in window: TimeRange
-    ) -> [AvailabilityReport.ErrorBudgetCost] {
+    ) -> [AvailabilityReport.ErrorBudgetSpentByOutage] {
         let outages = workloads.flatMap { id in
             let planned = objective.countsPlanned ? [] : maintenance(of: id)
             return self.workloads[id]?.unplannedOutages(in: window, maintenance: planned) ?? []
@@ -80,7 +80,7 @@ extension AvailabilityHistory {
         var spent = Duration.zero
         return outages.map { outage in
             spent += outage.down
-            return AvailabilityReport.ErrorBudgetCost(
+            return AvailabilityReport.ErrorBudgetSpentByOutage(
                 from: outage.start.description,
                 to: outage.end.description,
                 secondsSpent: spent.seconds

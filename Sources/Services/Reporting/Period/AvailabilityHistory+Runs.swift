@@ -12,7 +12,7 @@ extension AvailabilityHistory {
         }
     }
 
-    func steps(in window: TimeRange, about focus: ReportScope) -> [AvailabilityReport.StepStatistics] {
+    func steps(in window: TimeRange, about focus: ReportScope) -> [AvailabilityReport.PlaybookStepStatistics] {
         let times = listedRuns(in: window).flatMap {
             $0.nodeTimelines.filter { focus.includes(node: $0.name) }.flatMap(\.stepTimes)
         }
@@ -20,9 +20,12 @@ extension AvailabilityHistory {
         return Dictionary(grouping: times, by: \.report.name).sorted { $0.key < $1.key }.map(Self.step)
     }
 
-    private static func step(_ name: String, _ times: [NodeTimeline.StepTiming]) -> AvailabilityReport.StepStatistics {
+    private static func step(
+        _ name: String,
+        _ times: [NodeTimeline.PlaybookStepTiming]
+    ) -> AvailabilityReport.PlaybookStepStatistics {
         let lengths = times.map(\.interval.duration).sorted()
-        return AvailabilityReport.StepStatistics(
+        return AvailabilityReport.PlaybookStepStatistics(
             name: name,
             count: times.count,
             failed: times.count { $0.report.outcome == .failed },

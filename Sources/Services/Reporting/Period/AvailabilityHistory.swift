@@ -6,8 +6,8 @@ package import Rollout
 /// All records of a cluster from runs and from `evenkeel watch`. Reports for any period are computed from them.
 package struct AvailabilityHistory: Sendable {
     /// A run as stored in its journal.
-    package struct RunEntry: Sendable {
-        package var run: RunRecord
+    package struct JournaledRun: Sendable {
+        package var run: RunMetadata
         package var plan: Plan
         package var events: [RecordedEvent]
         package var samples: [RunHealthSample]
@@ -18,7 +18,7 @@ package struct AvailabilityHistory: Sendable {
         /// True for a manual drain of one node, without a plan.
         package var isManualDrain: Bool { plan.request.awaitsUncordon }
 
-        package init(run: RunRecord, plan: Plan, events: [RecordedEvent], samples: [RunHealthSample]) {
+        package init(run: RunMetadata, plan: Plan, events: [RecordedEvent], samples: [RunHealthSample]) {
             self.run = run
             self.plan = plan
             self.events = events
@@ -79,7 +79,7 @@ package struct AvailabilityHistory: Sendable {
         cluster: String,
         watch: RecordedClusterHealth = RecordedClusterHealth(),
         probes: [ProbeMeasurements] = [],
-        runs: [RunEntry],
+        runs: [JournaledRun],
         now: Instant
     ) {
         let accounts = Self.analyzedRuns(of: runs, now: now)
@@ -114,7 +114,7 @@ package struct AvailabilityHistory: Sendable {
 
     /// Returns the runs, the earliest first. At most one run is active. If the system clock was set back, the active
     /// run may not be the last in the list.
-    private static func analyzedRuns(of runs: [RunEntry], now: Instant) -> [AnalyzedRun] {
+    private static func analyzedRuns(of runs: [JournaledRun], now: Instant) -> [AnalyzedRun] {
         let ordered = runs.sorted { ($0.run.startedAt, $0.run.id) < ($1.run.startedAt, $1.run.id) }
         let activeIndex = ordered.lastIndex(where: \.isActive)
         return ordered.enumerated().map { index, entry in
@@ -152,8 +152,11 @@ package struct AvailabilityHistory: Sendable {
     /// Returns the earliest time from which records must be loaded for a report that begins at `start`. To classify an
     /// outage as planned, the report needs the outage's beginning and the workload's health before the run. So if a run
     /// may still affect workloads at `start`, the result is shortly before that run began.
-    package static func earliestRelevantInstant(of runs: [RunEntry], reachingTo start: Instant, now: Instant) -> Instant
-    {
+    package static func earliestRelevantInstant(
+        of runs: [JournaledRun],
+        reachingTo start: Instant,
+        now: Instant
+    ) -> Instant {
         let reach = runs.map { VoluntaryDisruptions.impactInterval(of: $0.maintenanceInterval(now: now)) }.union
         return reach.first { $0.containsInstant(start) }?.start ?? start
     }
@@ -239,7 +242,7 @@ package struct AvailabilityHistory: Sendable {
 
 /// The data of one run in the `AvailabilityHistory`: its events, node timelines and health samples.
 struct AnalyzedRun: Sendable {
-    let run: RunRecord
+    let run: RunMetadata
     let plan: Plan
     let events: [RecordedEvent]
     let evictionRequests: [EvictionRequest]
@@ -250,7 +253,7 @@ struct AnalyzedRun: Sendable {
     private(set) var selections: [BudgetID: Set<WorkloadID>] = [:]
     private(set) var observedIntervals: [TimeRange] = []
 
-    init(_ entry: AvailabilityHistory.RunEntry, now: Instant) {
+    init(_ entry: AvailabilityHistory.JournaledRun, now: Instant) {
         run = entry.run
         plan = entry.plan
         events = entry.events
@@ -293,7 +296,7 @@ struct AnalyzedRun: Sendable {
         return isManualDrain ? all : all.compactMap { $0.intersection(window.interval) }
     }
 
-    private mutating func addSamples(_ samples: [RunHealthSample], of subject: RunHealthSample.MonitoredObject) {
+    private mutating func addSamples(_ samples: [RunHealthSample], of subject: RunHealthSample.WorkloadOrPDB) {
         let timeline = window.timeline(samples)
         observedIntervals += timeline.observed(in: window.interval)
         switch subject {

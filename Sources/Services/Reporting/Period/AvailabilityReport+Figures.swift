@@ -86,7 +86,7 @@ extension AvailabilityReport {
         package var coverage: Double?
         package var burnRates: [BurnRate]
         /// The consumption of the error budget, outage by outage.
-        package var spending: [ErrorBudgetCost]
+        package var spending: [ErrorBudgetSpentByOutage]
         /// True if the objective was met. Nil if too little was observed.
         package var isMet: Bool?
 
@@ -107,7 +107,7 @@ extension AvailabilityReport {
 
     /// One outage that used a part of the error budget. Also contains the running total of the used budget at the end
     /// of this outage.
-    package struct ErrorBudgetCost: Hashable, Sendable, Codable {
+    package struct ErrorBudgetSpentByOutage: Hashable, Sendable, Codable {
         package var from: String
         package var to: String
         package var secondsSpent: Double

@@ -3,7 +3,7 @@ import ClusterModel
 
 extension AvailabilityReport {
     /// The availability of a workload as measured by an external probe.
-    package struct Probe: Hashable, Sendable, Codable {
+    package struct ProbeStatistics: Hashable, Sendable, Codable {
         /// The probed workload, as `NAMESPACE/NAME`.
         package var workload: String
         package var name: String
@@ -37,7 +37,7 @@ extension AvailabilityReport {
         /// The number of attempts that could not be made, because of an error on the computer that runs the probe.
         package var missed: Int
         /// The response times of the successful attempts. Nil if there were none.
-        package var latency: Latency?
+        package var latency: ProbeLatency?
 
         private enum CodingKeys: String, CodingKey {
             case succeeded = "good"
@@ -46,7 +46,7 @@ extension AvailabilityReport {
     }
 
     /// Response times, to the microsecond. Each percentile may be up to 0.8 % too high.
-    package struct Latency: Hashable, Sendable, Codable {
+    package struct ProbeLatency: Hashable, Sendable, Codable {
         package var secondsP50: Double
         package var secondsP90: Double
         package var secondsP99: Double
@@ -54,7 +54,7 @@ extension AvailabilityReport {
     }
 }
 
-extension AvailabilityReport.Probe {
+extension AvailabilityReport.ProbeStatistics {
     /// Computes the report's figures for one probe in the time range `window`.
     ///
     /// - Parameter ready: for comparison, the availability of the same workload according to the readiness of its pods.
@@ -83,11 +83,11 @@ extension AvailabilityReport.ProbeAttemptCounts {
         succeeded = resultCounts.good
         failed = resultCounts.failed
         missed = resultCounts.missed
-        latency = AvailabilityReport.Latency(resultCounts.latency)
+        latency = AvailabilityReport.ProbeLatency(resultCounts.latency)
     }
 }
 
-extension AvailabilityReport.Latency {
+extension AvailabilityReport.ProbeLatency {
     init?(_ latency: LatencyHistogram) {
         guard let median = latency.percentile(0.5), let p90 = latency.percentile(0.9),
             let p99 = latency.percentile(0.99)
@@ -120,7 +120,7 @@ extension AvailabilityReport {
 }
 
 extension AvailabilityHistory {
-    func probes(in window: TimeRange, about focus: ReportScope) -> [AvailabilityReport.Probe] {
+    func probes(in window: TimeRange, about focus: ReportScope) -> [AvailabilityReport.ProbeStatistics] {
         probes.compactMap { record in
             let id = knownWorkloads.first { "\($0.namespace)/\($0.name)" == record.id.workload && workloads[$0] != nil }
             guard record.timeline.steps.contains(where: { $0.at < window.end }), focus.includes(record.id.workload)
@@ -129,7 +129,7 @@ extension AvailabilityHistory {
             }
             let ready = id.map { tally(of: $0, in: window) }
             let planned = record.id.isControlPlane ? controlPlaneMaintenance : id.map { maintenance(of: $0) } ?? []
-            return AvailabilityReport.Probe(record, in: window, maintenance: planned, ready: ready)
+            return AvailabilityReport.ProbeStatistics(record, in: window, maintenance: planned, ready: ready)
         }
     }
 }

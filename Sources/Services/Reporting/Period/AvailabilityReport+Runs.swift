@@ -29,7 +29,7 @@ extension AvailabilityReport {
         /// The nodes that are back in service, but have not yet shown that they can start a pod. Nil if there are none.
         package var nodesUnproven: [String]?
         /// The lines that playbook steps wrote for the report. Nil if there are none.
-        package var notices: [ScriptNotice]?
+        package var notices: [PlaybookStepNotice]?
         package var evictions: Int
         package var refusals: Int
         /// The total number of retries of playbook steps in the run.
@@ -88,7 +88,7 @@ extension AvailabilityReport {
     }
 
     /// The statistics of one playbook step over all nodes and runs of the period.
-    package struct StepStatistics: Hashable, Sendable, Codable {
+    package struct PlaybookStepStatistics: Hashable, Sendable, Codable {
         package var name: String
         package var count: Int
         package var failed: Int
@@ -110,7 +110,7 @@ extension AnalyzedRun {
     ) -> AvailabilityReport.Run {
         let moves = events.filter { focus.includes($0.event, owners) }
         let evicted = SingleRunReport.evictions(moves)
-        let notices = ScriptNotice.all(in: events.filter { $0.event.node.map(focus.includes(node:)) ?? false })
+        let notices = PlaybookStepNotice.all(in: events.filter { $0.event.node.map(focus.includes(node:)) ?? false })
         return AvailabilityReport.Run(
             id: run.id,
             purpose: isManualDrain

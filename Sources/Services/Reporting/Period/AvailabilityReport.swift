@@ -18,12 +18,12 @@ package struct AvailabilityReport: Hashable, Sendable, Codable {
     /// The number of runs that were started but later removed from the journal. Nil if there are none.
     package var missingRuns: Int?
     /// The availability of the cluster's API, as probed by runs and by `evenkeel watch`. Nil if it was not observed.
-    package var controlPlane: Probe?
+    package var controlPlane: ProbeStatistics?
     package var objectives: [SLOResult]
     /// Affected workloads come first, by descending downtime. The rest is sorted by namespace and name.
     package var workloads: [Workload]
     /// The results of the external probes, sorted by workload and probe name.
-    package var probes: [Probe]
+    package var probes: [ProbeStatistics]
     /// The figures of each node, sorted by node name.
     package var nodes: [Node]
     /// The figures of each zone, sorted by zone name. Nodes with an unknown zone are not included.
@@ -31,7 +31,7 @@ package struct AvailabilityReport: Hashable, Sendable, Codable {
     /// The runs in the report's period, the earliest first.
     package var runs: [Run]
     /// The statistics of each playbook step, sorted by step name.
-    package var steps: [StepStatistics]
+    package var steps: [PlaybookStepStatistics]
     /// The previous month, or the previous period of the same length, for comparison. Nil if it was not observed.
     package var previous: PreviousPeriod?
 

@@ -20,7 +20,10 @@ extension OpenMetricsReportRenderer {
 
     /// Returns the metric labels of a probe. The labels include the probe's source and interval. So if these settings
     /// changed during the report's period, the probe has two series.
-    private static func labels(_ probe: AvailabilityReport.Probe, _ cluster: (String, String)) -> [(String, String)] {
+    private static func labels(
+        _ probe: AvailabilityReport.ProbeStatistics,
+        _ cluster: (String, String)
+    ) -> [(String, String)] {
         let parts = probe.workload.split(separator: "/", maxSplits: 1).map(String.init)
         return [
             cluster, ("namespace", parts.first ?? ""), ("workload", parts.last ?? ""), ("probe", probe.name),
@@ -28,14 +31,14 @@ extension OpenMetricsReportRenderer {
         ]
     }
 
-    private static func resultCounts(_ probe: AvailabilityReport.Probe) -> [(String, Double)] {
+    private static func resultCounts(_ probe: AvailabilityReport.ProbeStatistics) -> [(String, Double)] {
         guard let counts = probe.attempts else { return [] }
         return [
             ("good", Double(counts.succeeded)), ("failed", Double(counts.failed)), ("missed", Double(counts.missed)),
         ]
     }
 
-    private static func latencies(_ probe: AvailabilityReport.Probe) -> [(String, Double)] {
+    private static func latencies(_ probe: AvailabilityReport.ProbeStatistics) -> [(String, Double)] {
         guard let latency = probe.attempts?.latency else { return [] }
         return [
             ("0.5", latency.secondsP50), ("0.9", latency.secondsP90), ("0.99", latency.secondsP99),

@@ -7,7 +7,7 @@ struct ReportColumn<Row> {
     let heading: String
     /// Renders this column's HTML cell for one row. `path` is the row's path in the report's JSON data. Nil if the HTML
     /// page omits this column.
-    let markup: ((Row, HTMLPageContext, _ path: String) -> HTMLMarkup)?
+    let markup: ((Row, HTMLPageFormatter, _ path: String) -> HTMLMarkup)?
 }
 
 extension ReportColumn {
@@ -48,7 +48,7 @@ extension ReportColumn {
         at key: String?,
         isExtra: Bool = false,
         alarm: TextStyle = .plain,
-        _ figure: @escaping (Row) -> ReportNumber
+        _ figure: @escaping (Row) -> ReportNumericValue
     ) -> ReportColumn {
         ReportColumn(
             title: .right(title, isExtra: isExtra),
@@ -63,7 +63,7 @@ extension ReportColumn {
 }
 
 /// A number in a report, together with its display format. The value is nil if it is unknown.
-enum ReportNumber {
+enum ReportNumericValue {
     case count(Int)
     case duration(Double?)
     case latency(Double?)
@@ -103,7 +103,7 @@ extension TextTable {
     }
 }
 
-extension HTMLPageContext {
+extension HTMLPageFormatter {
     /// Renders the rows as an HTML table. Each figure in the table is marked with its path in the report's JSON.
     ///
     /// - Parameters:

@@ -46,7 +46,7 @@ enum ReportColumns {
         ]
     }
 
-    static var steps: [ReportColumn<AvailabilityReport.StepStatistics>] {
+    static var steps: [ReportColumn<AvailabilityReport.PlaybookStepStatistics>] {
         [
             .name("STEP", "Step") { $0.name }, .figure("TIMES", "Times", at: "count") { .count($0.count) },
             .figure("FAILED", "Failed", at: "failed", alarm: .bad) { .count($0.failed) },
@@ -58,12 +58,12 @@ enum ReportColumns {
     }
 
     /// The columns for the availability of the cluster's API.
-    static var api: [ReportColumn<AvailabilityReport.Probe>] {
+    static var api: [ReportColumn<AvailabilityReport.ProbeStatistics>] {
         [.name("", "Control plane") { _ in "API" }] + commonProbeColumns
     }
 
     /// The availability columns that all probe tables share.
-    private static var commonProbeColumns: [ReportColumn<AvailabilityReport.Probe>] {
+    private static var commonProbeColumns: [ReportColumn<AvailabilityReport.ProbeStatistics>] {
         [
             .figure("AVAILABLE", "Availability", at: "figures.availability") { .percent($0.figures.availability) },
             .figure("SEEN", "Observed", at: "figures.coverage", isExtra: true) { .coverage($0.figures.coverage ?? 0) },
@@ -73,7 +73,7 @@ enum ReportColumns {
     }
 
     /// The columns for the external probes of workloads.
-    static var probes: [ReportColumn<AvailabilityReport.Probe>] {
+    static var probes: [ReportColumn<AvailabilityReport.ProbeStatistics>] {
         [.name("PROBED", "Workload") { $0.workload }, probe] + commonProbeColumns + [
             .figure("AT MOST", "At most", at: "secondsDownAtMost", isExtra: true) { .duration($0.secondsDownAtMost) },
             .figure("BY READY PODS", "By ready pods", at: "secondsDownByReadiness", isExtra: true) {
@@ -92,7 +92,7 @@ enum ReportColumns {
     }
 
     /// The column with the probe's name. The HTML page also shows the probe's source and interval.
-    private static var probe: ReportColumn<AvailabilityReport.Probe> {
+    private static var probe: ReportColumn<AvailabilityReport.ProbeStatistics> {
         ReportColumn(
             title: .left("PROBE", mayShrink: true),
             cell: { .init($0.name, .dim) },

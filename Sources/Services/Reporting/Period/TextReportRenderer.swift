@@ -33,7 +33,7 @@ package enum TextReportRenderer {
     // MARK: The summary
 
     private static func summaryLines(_ report: AvailabilityReport) -> [(String, TextStyle)] {
-        let page = HTMLPageContext(report, .en)
+        let page = HTMLPageFormatter(report, .en)
         let (totals, period) = (report.totals, report.period)
         var lines: [(String, TextStyle)?] = [report.recipientText.map { ($0, .bold) }]
         if let run = report.run {
@@ -74,7 +74,7 @@ package enum TextReportRenderer {
         return lines.compactMap(\.self) + notices(report.run?.notices ?? [])
     }
 
-    private static func notices(_ notices: [ScriptNotice]) -> [(String, TextStyle)] {
+    private static func notices(_ notices: [PlaybookStepNotice]) -> [(String, TextStyle)] {
         let limit = 20
         var lines = notices.prefix(limit).map { "notice from \(names($0.nodes)): \($0.step): \($0.text)" }
         if notices.count > limit {
@@ -83,7 +83,7 @@ package enum TextReportRenderer {
         return lines.map { ($0, .warning) }
     }
 
-    private static func times(_ period: AvailabilityReport.Period, _ page: HTMLPageContext) -> String {
+    private static func times(_ period: AvailabilityReport.Period, _ page: HTMLPageFormatter) -> String {
         "from \(page.timeText(period.from)) to \(page.timeText(period.to)), \(period.timeZone)"
     }
 
@@ -166,7 +166,7 @@ package enum TextReportRenderer {
     }
 
     private static func outages(_ report: AvailabilityReport) -> TextTable {
-        let page = HTMLPageContext(report, .en)
+        let page = HTMLPageFormatter(report, .en)
         var table = TextTable([
             .left("OUTAGE OF", mayShrink: true), .left("BEGAN"), .right("LASTED"), .left("KIND"),
             .left("WHY", mayShrink: true),
@@ -199,7 +199,7 @@ package enum TextReportRenderer {
             .right("PODS", isExtra: true),
             .right("TOOK"), .left("RUN", isExtra: true),
         ])
-        let page = HTMLPageContext(report, .en)
+        let page = HTMLPageFormatter(report, .en)
         for run in report.runs {
             table.add([
                 .init(run.title), .init(page.timeText(run.startedAt)),

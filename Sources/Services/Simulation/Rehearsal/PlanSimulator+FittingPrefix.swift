@@ -1,7 +1,7 @@
 import Planning
 
 /// The first waves of a plan that fit in a maintenance window. Used if the window is too short for the whole plan.
-package struct WavesWithinWindow: Sendable, Hashable, Encodable {
+package struct WavesWithinMaintenanceWindow: Sendable, Hashable, Encodable {
     /// The number of the last wave that still fits in the maintenance window.
     package var wave: Int
     package var nodes: Int
@@ -25,10 +25,10 @@ extension PlanSimulator {
     /// - Parameters:
     ///   - window: the length of the maintenance window in seconds.
     ///   - count: the number of runs to simulate for each number of waves that is tried.
-    package func fittingPrefix(within window: Double, runs count: Int) async -> WavesWithinWindow? {
+    package func fittingPrefix(within window: Double, runs count: Int) async -> WavesWithinMaintenanceWindow? {
         progress.begin("looking for the part that is done in time", of: 0)
         var (low, high) = (0, plan.waves.count)
-        var best: WavesWithinWindow?
+        var best: WavesWithinMaintenanceWindow?
         while high - low > 1 {
             let middle = (low + high) / 2
             let wave = plan.waves[middle - 1].number
@@ -39,7 +39,7 @@ extension PlanSimulator {
                 continue
             }
             low = middle
-            best = WavesWithinWindow(
+            best = WavesWithinMaintenanceWindow(
                 wave: wave,
                 nodes: Set(plan.waves.prefix(middle).flatMap(\.nodes)).count,
                 finishRate: Double(lengths.count { $0 <= window }) / Double(count)

@@ -29,7 +29,7 @@ extension PlanSimulator {
     ) async -> (nights: [SimulatedRun], report: SimulationReport) {
         progress.begin("simulating runs", of: count)
         let played = await simulateRuns(count)
-        var part: WavesWithinWindow?
+        var part: WavesWithinMaintenanceWindow?
         if let window, Self.isWindowTooShort(window, for: played) {
             part = await self.fittingPrefix(within: window, runs: min(count, 50))
         }

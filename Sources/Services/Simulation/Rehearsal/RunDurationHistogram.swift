@@ -5,9 +5,9 @@ struct RunDurationHistogram {
     /// The durations of the runs in seconds, in ascending order.
     let durations: [Double]
     let window: Double?
-    let page: HTMLPageContext
+    let page: HTMLPageFormatter
 
-    init(_ durations: [Double], _ window: Double?, _ page: HTMLPageContext) {
+    init(_ durations: [Double], _ window: Double?, _ page: HTMLPageFormatter) {
         (self.durations, self.window, self.page) = (durations, window, page)
     }
 

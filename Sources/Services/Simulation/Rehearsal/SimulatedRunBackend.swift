@@ -11,7 +11,7 @@ import Synchronization
 package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJournal {
     /// The journal of a simulated run, from which its report is made.
     package struct JournalContents: Sendable {
-        package var run: RunRecord
+        package var run: RunMetadata
         package var events: [RecordedEvent] = []
         package var samples: [RunHealthSample] = []
     }
@@ -44,7 +44,7 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
         }
     }
 
-    private static let start = RunRecord(
+    private static let start = RunMetadata(
         id: "run-1",
         startedAt: SimulatedCluster.start,
         startedBy: "rehearsal",
@@ -127,7 +127,7 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
             let target = NodeSSHTarget(node: name, ssh: NodeSSHAddress(host: name, port: 22, user: "root"))
             return (
                 name,
-                NodePlaybookTask(target: target, steps: [PlaybookStep(name: "service", run: "true")], variables: [:])
+                NodePlaybookSteps(target: target, steps: [PlaybookStep(name: "service", run: "true")], variables: [:])
             )
         }
         let run = record.withLock(\.run)
@@ -288,7 +288,7 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
 
     // MARK: Journal
 
-    package func begin(_ run: RunRecord) async throws {}
+    package func begin(_ run: RunMetadata) async throws {}
     package func recordIntent(_ effect: RunEffect, run: String, at instant: Instant) async throws {}
     package func record(_ event: RunEvent, run: String, at instant: Instant) async throws {
         try throwIfKilled()
@@ -297,7 +297,7 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
     package func recordSamples(_ samples: [RunHealthSample], run: String) async throws {
         record.withLock { $0.samples += samples }
     }
-    package func runs() async throws -> [RunRecord] { [] }
+    package func runs() async throws -> [RunMetadata] { [] }
     package func events(of run: String) async throws -> [RecordedEvent] { record.withLock(\.events) }
     package func samples(of run: String) async throws -> [RunHealthSample] { record.withLock(\.samples) }
 }

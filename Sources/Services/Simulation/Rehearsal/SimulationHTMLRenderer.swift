@@ -9,7 +9,7 @@ package struct SimulationHTMLRenderer {
     private let durations: [Double]
     private let worst: (night: SimulatedRun, record: SimulatedRunBackend.JournalContents)
     private let simulator: PlanSimulator
-    private let page: HTMLPageContext
+    private let page: HTMLPageFormatter
 
     private var report: SimulationReport { textReport.report }
 
@@ -28,7 +28,7 @@ package struct SimulationHTMLRenderer {
         // Choose the time zone so that the simulation starts at midnight. A time of day in the report, such as 01:30,
         // then equals the time since the start.
         let start = Int(SimulatedCluster.start.milliseconds / 1000 % 86_400)
-        page = HTMLPageContext(language, zone: TimeZone(secondsFromGMT: -start) ?? .gmt)
+        page = HTMLPageFormatter(language, zone: TimeZone(secondsFromGMT: -start) ?? .gmt)
     }
 
     /// Returns the number of the run that took longest. An unfinished run is worse than any finished one.
@@ -93,7 +93,7 @@ package struct SimulationHTMLRenderer {
             case .stuck: "\(page.localize("The run waits without end."))"
             }
         let record = worst.record
-        let entry = AvailabilityHistory.RunEntry(
+        let entry = AvailabilityHistory.JournaledRun(
             run: record.run,
             plan: simulator.plan,
             events: record.events,

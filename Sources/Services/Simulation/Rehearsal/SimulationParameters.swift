@@ -5,16 +5,19 @@ import Support
 
 /// The parameters of a simulation: how long things take, and how often faults occur.
 package struct SimulationParameters: Sendable {
-    package var times: DurationEstimates
-    package var rates: FaultRates
+    package var times: WaveDurationEstimates
+    package var rates: FaultProbabilities
 
-    package init(times: DurationEstimates = DurationEstimates(), rates: FaultRates = FaultRates()) {
+    package init(
+        times: WaveDurationEstimates = WaveDurationEstimates(),
+        rates: FaultProbabilities = FaultProbabilities()
+    ) {
         (self.times, self.rates) = (times, rates)
     }
 }
 
 /// The probability of each simulated fault, from 0 to 1.
-package struct FaultRates: Hashable, Sendable, Codable {
+package struct FaultProbabilities: Hashable, Sendable, Codable {
     /// The probability that the maintenance of a node takes half an hour longer, for example for a disk check.
     package var slowNode = 0.015
     /// The probability that a playbook step fails on a node.
@@ -36,8 +39,8 @@ package struct FaultRates: Hashable, Sendable, Codable {
 
     package init() {}
 
-    package static let none: FaultRates = {
-        var rates = FaultRates()
+    package static let none: FaultProbabilities = {
+        var rates = FaultProbabilities()
         for fault in SimulatedFault.allCases { rates[fault] = 0 }
         return rates
     }()
@@ -67,7 +70,7 @@ package enum SimulatedFault: String, CaseIterable, Sendable {
     }
 }
 
-extension FaultRates {
+extension FaultProbabilities {
     /// Parses `NAME=PERCENT` texts, which override the default rates.
     ///
     /// - Throws: `UserError` if a text is invalid.
@@ -93,7 +96,7 @@ extension FaultRates {
         set { self[keyPath: Self.path(to: fault)] = newValue }
     }
 
-    private static func path(to fault: SimulatedFault) -> WritableKeyPath<FaultRates, Double> {
+    private static func path(to fault: SimulatedFault) -> WritableKeyPath<FaultProbabilities, Double> {
         switch fault {
         case .slowNode: \.slowNode
         case .failingStep: \.failingStep
@@ -123,14 +126,14 @@ extension FaultRates {
 struct KeyedRandomGenerator {
     let seed: UInt64
 
-    enum RandomPurpose: UInt64 {
+    enum RandomValuePurpose: UInt64 {
         case service = 1
         case slowNode, trouble, grace, readiness, slowPod, tie, order, death, silence, earlier, update, absence
         case deletion
     }
 
     /// Returns a uniform random number from 0 up to, but not including, 1.
-    func uniform(_ subject: RandomPurpose, _ thing: Int = 0, _ time: Int = 0) -> Double {
+    func uniform(_ subject: RandomValuePurpose, _ thing: Int = 0, _ time: Int = 0) -> Double {
         var value = seed &* 0x9E37_79B9_7F4A_7C15
         for part in [subject.rawValue, UInt64(thing), UInt64(time)] {
             value = Self.mix(value ^ (part &+ 0x632B_E59B_D9B4_E019))
@@ -147,7 +150,12 @@ struct KeyedRandomGenerator {
 
     /// Returns a random duration in seconds from a log-normal distribution. The bounds of `range` are its 10th and 90th
     /// percentiles, so a few values lie far above the range.
-    func seconds(_ range: TimeEstimate, _ subject: RandomPurpose, _ thing: Int, _ time: Int = 0) -> Double {
+    func seconds(
+        _ range: EstimatedDurationRange,
+        _ subject: RandomValuePurpose,
+        _ thing: Int,
+        _ time: Int = 0
+    ) -> Double {
         let (low, high) = (max(range.low, 0.5), max(range.high, 0.6))
         let bell =
             sqrt(-2 * log(1 - uniform(subject, thing, time * 2))) * cos(2 * .pi * uniform(subject, thing, time * 2 + 1))
@@ -159,7 +167,7 @@ extension SimulationScenario {
     /// Draws the random values of one simulated run.
     init(_ input: SimulationInput, _ conditions: SimulationParameters, _ random: KeyedRandomGenerator) {
         let (times, rates, nodes) = (conditions.times, conditions.rates, input.cluster.nodes)
-        func service(_ node: Int, _ subject: KeyedRandomGenerator.RandomPurpose) -> Double {
+        func service(_ node: Int, _ subject: KeyedRandomGenerator.RandomValuePurpose) -> Double {
             random.seconds(times.maintenanceByNode[nodes[node].name] ?? times.maintenance, subject, node)
         }
         // `times.round` is the time from an eviction until the replacement pod is Ready. Split it into the old pod's
@@ -209,6 +217,8 @@ extension SimulationScenario {
     private static let hoursPerYear = 8766.0
 }
 
-extension TimeEstimate {
-    fileprivate func part(_ share: Double) -> TimeEstimate { TimeEstimate(low: low * share, high: high * share) }
+extension EstimatedDurationRange {
+    fileprivate func part(_ share: Double) -> EstimatedDurationRange {
+        EstimatedDurationRange(low: low * share, high: high * share)
+    }
 }

@@ -56,7 +56,7 @@ package struct SimulationReport: Sendable, Encodable {
     package var badUpdate: BrokenUpdateOutcome?
     /// The first waves of the plan that fit in the maintenance window. Set only if the window is too short for the
     /// whole plan.
-    package var fittingPrefix: WavesWithinWindow?
+    package var fittingPrefix: WavesWithinMaintenanceWindow?
     package var changes: [SuggestedChange] = []
 
     package struct NodeFailureSummary: Hashable, Sendable, Encodable {
@@ -85,7 +85,7 @@ package struct SimulationReport: Sendable, Encodable {
         _ simulator: PlanSimulator,
         _ runs: [SimulatedRun],
         window: Double?,
-        fittingPrefix: WavesWithinWindow? = nil,
+        fittingPrefix: WavesWithinMaintenanceWindow? = nil,
         nodeFailures: NodeFailureAnalysis? = nil,
         badUpdate: BrokenUpdateOutcome? = nil,
         remedies: [SimulatedPlanImprovement] = []

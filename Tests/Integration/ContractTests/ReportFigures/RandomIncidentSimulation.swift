@@ -53,7 +53,7 @@ struct RandomIncidentSimulation {
     func watched() async throws -> RecordedClusterHealth {
         let folder = FileManager.default.temporaryDirectory.appending(path: "evenkeel-night-\(UUID().uuidString)")
         defer { try? FileManager.default.removeItem(at: folder) }
-        let file = try HealthDatabase.open(path: folder.appending(path: "observations.sqlite").path)
+        let file = try HealthObservationDatabase.open(path: folder.appending(path: "observations.sqlite").path)
         try await chronicle.watcher.save(to: file)
         let watch = try await file.record(in: TimeRange(from: start, to: end))
         try file.close()
@@ -62,7 +62,7 @@ struct RandomIncidentSimulation {
 
     /// Returns the availability history from the records of the run and the watcher.
     func ledger(_ watch: RecordedClusterHealth) -> AvailabilityHistory {
-        var entry = AvailabilityHistory.RunEntry(run: run, plan: plan, events: events, samples: chronicle.samples)
+        var entry = AvailabilityHistory.JournaledRun(run: run, plan: plan, events: events, samples: chronicle.samples)
         entry.isActive = false
         return AvailabilityHistory(cluster: "practice", watch: watch, runs: [entry], now: end)
     }
@@ -80,8 +80,14 @@ struct RandomIncidentSimulation {
         )
     }
 
-    private var run: RunRecord {
-        RunRecord(id: VirtualTimeRun.run, startedAt: runStart, startedBy: "ops@bastion", cluster: "practice", plan: "")
+    private var run: RunMetadata {
+        RunMetadata(
+            id: VirtualTimeRun.run,
+            startedAt: runStart,
+            startedBy: "ops@bastion",
+            cluster: "practice",
+            plan: ""
+        )
     }
 
     var plan: Plan {

@@ -14,10 +14,10 @@ struct RandomlyKilledWatcher {
 
     private static let beat = Duration.seconds(5)
 
-    private var state: HealthRecordingState?
+    private var state: HealthWatcherState?
     private var spans: [ObservedSpan] = []
     /// The last saved observation of each subject, which a restarted watcher reads.
-    private var written: [HealthObservation.MonitoredObject: HealthObservation] = [:]
+    private var written: [HealthObservation.WorkloadPDBOrNode: HealthObservation] = [:]
     private var random: SplitMix
 
     init(seed: UInt64) { random = SplitMix(seed: ~seed) }
@@ -32,7 +32,7 @@ struct RandomlyKilledWatcher {
         } else if state != nil {
             state?.reset(to: cluster, now: now)
         } else if spans.isEmpty || random.below(4) == 0 {
-            state = HealthRecordingState(known: Array(written.values))
+            state = HealthWatcherState(known: Array(written.values))
             state?.reset(to: cluster, now: now)
             spans.append(ObservedSpan(seen: TimeRange(from: now, to: now), changes: []))
             write(at: now)
@@ -44,7 +44,7 @@ struct RandomlyKilledWatcher {
         write(at: now)
     }
 
-    func save(to file: HealthDatabase) async throws {
+    func save(to file: HealthObservationDatabase) async throws {
         for span in spans {
             let id = try await file.beginSpan(span.changes, at: span.seen.start)
             try await file.extendSpan(id, with: [], until: span.seen.end)

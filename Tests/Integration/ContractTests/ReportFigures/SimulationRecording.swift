@@ -14,7 +14,7 @@ struct SimulationRecording {
     private(set) var runWatchPeriods: [TimeRange] = []
     private(set) var watcher: RandomlyKilledWatcher
 
-    private var meter = HealthSampler()
+    private var meter = WorkloadHealthSampler()
     private var runWatchStart: Instant?
 
     init(seed: UInt64) { watcher = RandomlyKilledWatcher(seed: seed) }
@@ -37,7 +37,7 @@ struct SimulationRecording {
     /// Records the death of the run's process. Its observation ends at the time of its last write.
     mutating func die(lastEvent: Instant?) {
         if let last = [lastEvent, samples.last?.at].compactMap(\.self).max() { endWatchPeriod(at: last) }
-        meter = HealthSampler(after: samples)
+        meter = WorkloadHealthSampler(after: samples)
     }
 
     mutating func finish(at now: Instant) { watcher.finish(at: now) }

@@ -18,7 +18,7 @@ struct FakeJournaledRun {
     private(set) var rollout: RunStateMachine
     /// True if the state folder has the journal. Otherwise `events` come from the copy in the cluster.
     var isLocal = true
-    private var lastSummary: (isAtWork: Bool, summary: RunSummary)?
+    private var lastSummary: (isAtWork: Bool, summary: UnattendedRunSummary)?
 
     /// Plans the first node as the canary wave, and the others in waves of two.
     init(id: String, of entry: SimulatedMaintenanceEntry, nodes: [String], _ traits: MaintenanceSimulationOptions) {
@@ -50,9 +50,9 @@ struct FakeJournaledRun {
         lastSummary = nil
     }
 
-    mutating func summary(isAtWork: Bool) -> RunSummary {
+    mutating func summary(isAtWork: Bool) -> UnattendedRunSummary {
         if let lastSummary, lastSummary.isAtWork == isAtWork { return lastSummary.summary }
-        var summary = RunSummary(id: id, events, rollout, isRunning: isAtWork)
+        var summary = UnattendedRunSummary(id: id, events, rollout, isRunning: isAtWork)
         summary.isOnlyInCluster = !isLocal
         lastSummary = (isAtWork, summary)
         return summary
@@ -69,7 +69,7 @@ struct FakeJournaledRun {
             state.apply(entry.event, at: entry.at)
         }
         let start = events[0].at
-        let record = RunRecord(id: id, startedAt: start, startedBy: "", cluster: "", plan: "")
+        let record = RunMetadata(id: id, startedAt: start, startedBy: "", cluster: "", plan: "")
         let copy = SharedRunState(run: record, holder: "", user: "", savedAt: start)
         (events, rollout, isLocal) = ([], RunStateMachine(outline), false)
         for entry in copy.withWaves(of: state, planned: outline.waves).withCheckpoint(digest).replayEvents {

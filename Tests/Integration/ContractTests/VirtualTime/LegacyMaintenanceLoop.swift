@@ -13,12 +13,12 @@ struct LegacyMaintenanceLoop {
     private let tool: SimulatedMaintenanceActions
     /// The old loop read the clock only at its start, and missed later clock changes.
     private let shiftAtStart: Duration
-    private var record: MaintenanceRecord
+    private var record: UnattendedMaintenanceState
 
     private var now: Instant { tool.now + (shiftAtStart - tool.clockShift) }
 
     static func serve(_ tool: SimulatedMaintenanceActions) async throws {
-        let record = try tool.call { $0.folderRecord } ?? MaintenanceRecord()
+        let record = try tool.call { $0.folderRecord } ?? UnattendedMaintenanceState()
         var maintenance = LegacyMaintenanceLoop(tool: tool, shiftAtStart: tool.clockShift, record: record)
         while true {
             var next = maintenance.now

@@ -175,7 +175,7 @@ struct MaintenanceSchedulerTests {
             // Older releases recorded a signal as a pause by the user.
             if site.process?.rollout.nodes["node-a"]?.stepsDone == 1 { site.askToStop(.signal) }
         }
-        site.folderRecord = MaintenanceRecord()
+        site.folderRecord = UnattendedMaintenanceState()
         site.folderRecord?.wasRunning = isAtWork ? true : nil
         #expect(MaintenanceSimulation.play(site, for: .days(7)).patched.count == patched)
     }

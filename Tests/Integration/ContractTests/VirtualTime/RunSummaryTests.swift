@@ -35,7 +35,11 @@ struct RunSummaryTests {
         return run
     }
 
-    private func summary(_ events: [RunEvent], gap: Duration = .seconds(1), isAtWork: Bool = false) -> RunSummary {
+    private func summary(
+        _ events: [RunEvent],
+        gap: Duration = .seconds(1),
+        isAtWork: Bool = false
+    ) -> UnattendedRunSummary {
         var run = run(events, gap: gap)
         return run.summary(isAtWork: isAtWork)
     }
@@ -44,7 +48,7 @@ struct RunSummaryTests {
         RunEvent.nodeFailed(node: $0, phase: .draining, reason: "stuck")
     }
 
-    private static let stops: [([RunEvent], RunSummary.StopCause)] = [
+    private static let stops: [([RunEvent], UnattendedRunSummary.StopCause)] = [
         ([], .crash),
         ([awaitsWindow], .window),
         ([.halted(reason: "no proof", code: .notProven)], .window),
@@ -76,7 +80,7 @@ struct RunSummaryTests {
     @Test(arguments: stops)
     func `the journal and the copy in the cluster give the same stop reason`(
         events: [RunEvent],
-        stop: RunSummary.StopCause
+        stop: UnattendedRunSummary.StopCause
     ) {
         var run = run(Self.canary + events)
         #expect(run.summary(isAtWork: false).state == .stopped(stop))

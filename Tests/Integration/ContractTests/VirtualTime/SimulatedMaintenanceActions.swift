@@ -74,7 +74,7 @@ final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock 
     func entries() async throws -> [ScheduledMaintenance] {
         try call { site in
             if site.has(.unreadableSettings) { throw UserError("the settings cannot be read") }
-            if site.has(.signerRemoved) { throw AgentOrderRejectedError("1 of 2 people have signed who may sign now") }
+            if site.has(.signerRemoved) { throw WorkOrderRejectedError("1 of 2 people have signed who may sign now") }
             return site.entries.map { entry in
                 var settings = ScheduledMaintenanceSettings(name: entry.name, playbook: "patch-\(entry.playbook).yaml")
                 (settings.windows, settings.isPaused) = ([entry.window.settings], entry.isPaused)
@@ -88,15 +88,15 @@ final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock 
         }
     }
 
-    func loadRecord() async throws -> MaintenanceRecord {
+    func loadRecord() async throws -> UnattendedMaintenanceState {
         try call { site in
             if let record = site.folderRecord { return record }
             if site.traits.isPod { try site.requireAPI() }
-            return site.clusterRecord ?? MaintenanceRecord()
+            return site.clusterRecord ?? UnattendedMaintenanceState()
         }
     }
 
-    func save(_ record: MaintenanceRecord) async throws {
+    func save(_ record: UnattendedMaintenanceState) async throws {
         try call { site in
             site.folderRecord = record
             if site.traits.isPod {
@@ -126,7 +126,7 @@ final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock 
     var pauseRequest: String? { world.site { $0.pauseRequest } }
     func clearPauseRequest() throws { try call { $0.pauseRequest = nil } }
 
-    func lastRun() async throws -> RunSummary? {
+    func lastRun() async throws -> UnattendedRunSummary? {
         try call { site in
             let isAtWork = site.process != nil
             if !isAtWork, site.traits.isPod || site.run?.isOver == false { try site.requireAPI() }
@@ -134,7 +134,7 @@ final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock 
         }
     }
 
-    func isCurrent(_ run: RunSummary, for entry: ScheduledMaintenance) async throws -> Bool {
+    func isCurrent(_ run: UnattendedRunSummary, for entry: ScheduledMaintenance) async throws -> Bool {
         try call { site in
             try site.requirePlaybook(of: entry.entry.name)
             return site.run.map { "patch-\($0.playbook).yaml" } == entry.entry.playbook
@@ -159,7 +159,7 @@ final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock 
         )
     }
 
-    func resume(_ run: RunSummary, of entry: ScheduledMaintenance?, startsWaves: Bool) async throws {
+    func resume(_ run: UnattendedRunSummary, of entry: ScheduledMaintenance?, startsWaves: Bool) async throws {
         guard let stopped = try call({ $0.run }) else { throw UserError("no run waits") }
         if !stopped.isLocal {
             guard let entry, try await isCurrent(run, for: entry) else { throw UserError("it has another playbook") }
@@ -168,7 +168,7 @@ final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock 
         try await execute(.init(aim: .resume, terms: terms, window: window, startsNoWave: !startsWaves))
     }
 
-    func discard(_ run: RunSummary) async throws {
+    func discard(_ run: UnattendedRunSummary) async throws {
         guard let stopped = try call({ $0.run }), stopped.isLocal else { return }
         try await execute(.init(aim: .abort, terms: stopped.terms, window: stopped.window))
     }

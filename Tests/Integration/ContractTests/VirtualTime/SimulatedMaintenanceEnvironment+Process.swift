@@ -74,7 +74,7 @@ extension SimulatedMaintenanceEnvironment {
         askToStop(.person)
     }
 
-    mutating func askToStop(_ source: StopRequestSource) {
+    mutating func askToStop(_ source: StopRequester) {
         let request = RunEvent.stopRequested(by: pauseRequest == nil ? source : .person, user: pauseRequest)
         feed([.recorded(request), .recorded(.interrupted)])
     }

@@ -60,8 +60,8 @@ struct SimulatedMaintenanceEnvironment {
     var run: FakeJournaledRun?
     var process: FakeRunProcess?
     var service = ServiceState()
-    var folderRecord: MaintenanceRecord?
-    var clusterRecord: MaintenanceRecord?
+    var folderRecord: UnattendedMaintenanceState?
+    var clusterRecord: UnattendedMaintenanceState?
     var pauseRequest: String?
     /// The notifications that the hook has received.
     var notices: [PendingHookNotification] = []

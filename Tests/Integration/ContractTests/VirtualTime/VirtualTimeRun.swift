@@ -251,7 +251,7 @@ struct VirtualTimeRun {
     }
 
     private var health: [WorkloadHealth] {
-        LiveCluster(cluster.directSnapshot()).healthyPods.sorted { $0.key < $1.key }.map {
+        WatchedClusterCache(cluster.directSnapshot()).healthyPods.sorted { $0.key < $1.key }.map {
             .init(workload: $0, healthy: $1)
         }
     }

@@ -29,16 +29,16 @@ struct MetricsServerTests {
         ("9464", "127.0.0.1", 9464),
     ])
     func `an address has a host and a port`(text: String, host: String, port: Int) throws {
-        let server = try MetricsServer(address: text)
+        let server = try PrometheusMetricsEndpoint(address: text)
         #expect(server.server.host == host && server.server.port == port)
     }
 
     @Test(arguments: ["", "94640", ":9464", "host", "host:0", "host:70000", "host:http"])
     func `an invalid address is a usage error`(text: String) {
-        #expect { _ = try MetricsServer(address: text) } throws: { ($0 as? CommandError)?.code == .usage }
+        #expect { _ = try PrometheusMetricsEndpoint(address: text) } throws: { ($0 as? CommandError)?.code == .usage }
     }
 
     private func scrape(_ request: String, _ page: @Sendable () async throws -> String) async -> String {
-        await reply(to: request) { await MetricsServer.respond(to: $0, page) }
+        await reply(to: request) { await PrometheusMetricsEndpoint.respond(to: $0, page) }
     }
 }

@@ -9,14 +9,14 @@ import Testing
 struct ClusterDiagnosisTests {
     private static let now = Instant(milliseconds: 1_795_000_000_000)
 
-    private func findings(_ report: MachineHealthReport) -> [ClusterDiagnosis.Entry] {
+    private func findings(_ report: MachineHealthReport) -> [ClusterDiagnosis.Problem] {
         var diagnosis = ClusterDiagnosis(of: Cluster(nodes: []), HealthReport(), at: Self.now)
         diagnosis.addMachineFindings(from: report, Self.now)
         return diagnosis.findings
     }
 
     /// Returns the findings for a machine that reports this line.
-    private func findings(_ line: String) -> [ClusterDiagnosis.Entry] {
+    private func findings(_ line: String) -> [ClusterDiagnosis.Problem] {
         findings(MachineHealthReport(facts: ["w-1": NodeFacts(line, sentAt: Self.now, receivedAt: Self.now)]))
     }
 

@@ -52,7 +52,12 @@ struct NextReleaseTests {
         cluster.serverVersion = Version(server)
         if server != "1.33.4" { cluster.emulatedVersion = Version("1.33") }
         cluster.upgradeCheckData.arguments = [
-            ComponentArgument(component: "kube-apiserver", name: "--emulated-version", value: "1.33", node: "cp-1")
+            KubernetesComponentSetting(
+                component: "kube-apiserver",
+                name: "--emulated-version",
+                value: "1.33",
+                node: "cp-1"
+            )
         ]
         let diagnosis = ClusterDiagnosis(of: cluster, HealthReport(), at: Self.now)
         let found = diagnosis.findings.filter { $0.check == "emulated-version" }

@@ -45,7 +45,7 @@ struct RunProgressDisplayTests {
             ]
         ),
         title: "Upgrade to v1.36.2",
-        estimate: TimeEstimate(low: 3600, high: 14_400),
+        estimate: EstimatedDurationRange(low: 3600, high: 14_400),
         tracker: watch
     )
 
@@ -149,7 +149,7 @@ struct RunProgressDisplayTests {
     }
 
     @Test func `the remaining time is estimated from the finished nodes`() {
-        var left = RemainingTimeEstimator(estimate: TimeEstimate(low: 600, high: 3600))
+        var left = RemainingTimeEstimator(estimate: EstimatedDurationRange(low: 600, high: 3600))
         #expect(left.text(at: Self.start, done: 5, of: 10) == "5 min to 30 min left")
         left.start = RunStatus.SessionStart(at: Self.start, done: 1)
         #expect(left.text(at: Self.start + .seconds(240), done: 5, of: 10) == "about 5 min left")

@@ -17,7 +17,7 @@ struct RunStatusRendererTests {
         waves: (1...30).map { Wave(number: $0, rounds: 1, nodes: ["worker-\($0)"], moves: []) },
         findings: [],
         bounds: MinimumPlanCost(waves: 30, rounds: 30, evictions: 0),
-        estimate: TimeEstimate(low: 3600, high: 14_400)
+        estimate: EstimatedDurationRange(low: 3600, high: 14_400)
     )
 
     /// The history of a run in the state that `name` selects. In most states, two nodes are done and a third is
@@ -55,7 +55,7 @@ struct RunStatusRendererTests {
         }
         var rollout = RunStateMachine(RunSpec(waves: plan.waves, steps: [:]))
         for entry in recorded { rollout.apply(entry.event, at: entry.at) }
-        let record = RunRecord(id: "run-1", startedAt: start, startedBy: "kim@ops", cluster: "seoul", plan: "")
+        let record = RunMetadata(id: "run-1", startedAt: start, startedBy: "kim@ops", cluster: "seoul", plan: "")
         let process = name == "running" ? 4711 : nil
         return RunHistory(record: record, plan: plan, events: recorded, stateMachine: rollout, process: process)
     }

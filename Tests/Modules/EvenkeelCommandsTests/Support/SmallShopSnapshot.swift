@@ -38,7 +38,7 @@ enum SmallShopSnapshot {
     ) async throws -> SQLiteJournal {
         let journal = try SQLiteJournal.open(path: scratch.path("journal.sqlite"))
         let text = try await plan.value
-        try await journal.begin(RunRecord(id: id, startedAt: start, startedBy: "ops@a", cluster: "shop", plan: text))
+        try await journal.begin(RunMetadata(id: id, startedAt: start, startedBy: "ops@a", cluster: "shop", plan: text))
         let samples = healthy.map {
             RunHealthSample(at: start + .seconds($0), subject: .workload(web), healthy: $1, wanted: 3)
         }

@@ -311,7 +311,7 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
 
     // MARK: Journal
 
-    func begin(_ run: RunRecord) async throws { try act { _ in } }
+    func begin(_ run: RunMetadata) async throws { try act { _ in } }
 
     func recordIntent(_ effect: RunEffect, run: String, at instant: Instant) async throws {
         try act { $0.disks[machine, default: []].append(JournalLine(at: instant, intent: effect)) }
@@ -322,7 +322,7 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
     }
 
     func recordSamples(_ samples: [RunHealthSample], run: String) async throws {}
-    func runs() async throws -> [RunRecord] { [] }
+    func runs() async throws -> [RunMetadata] { [] }
     func samples(of run: String) async throws -> [RunHealthSample] { [] }
     func ownershipID(of run: String) async throws -> String? { shared.state.withLock(\.term) }
 

@@ -13,7 +13,7 @@ struct LocalCommandTests {
         try #require(reader >= 0)
         defer { close(reader) }
         let running = Task {
-            try await LocalCommand.failure(of: "exec 9>'\(pipe)'; echo up >&9; sleep 600 & wait", variables: [:])
+            try await ShellCommandRunner.failure(of: "exec 9>'\(pipe)'; echo up >&9; sleep 600 & wait", variables: [:])
         }
         var state = pollfd(fd: reader, events: Int16(POLLIN), revents: 0)
         while poll(&state, 1, 0) == 0 { await Task.yield() }

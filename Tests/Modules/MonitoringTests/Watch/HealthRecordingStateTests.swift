@@ -27,7 +27,7 @@ struct HealthRecordingStateTests {
     }
 
     @Test func `a deleted workload is recorded as wanting no pods, and an idle one is not recorded`() {
-        var state = HealthRecordingState()
+        var state = HealthWatcherState()
         let web = WorkloadID(kind: "Deployment", namespace: "shop", name: "web")
         let idle = WorkloadID(kind: "Deployment", namespace: "shop", name: "idle")
         let agent = WorkloadID(kind: "DaemonSet", namespace: "shop", name: "agent")
@@ -50,7 +50,7 @@ struct HealthRecordingStateTests {
         let known = FlakyWatcherSimulation.names.map {
             HealthObservation(at: ahead.start, subject: .node($0), healthy: 1, wanted: 1)
         }
-        var state = HealthRecordingState(known: known, coveredIntervals: [ahead])
+        var state = HealthWatcherState(known: known, coveredIntervals: [ahead])
         state.reset(to: FlakyWatcherSimulation.cluster(["n-1", "n-2"]), now: at(0))
         #expect(state.mayWrite(at: at(1)) == true)
         let (seen, until) = state.takePending(now: at(1))
@@ -68,13 +68,13 @@ struct HealthRecordingStateTests {
     }
 
     @Test func `no old data is deleted in the first hour, in which a wrong clock may be corrected`() {
-        var state = HealthRecordingState()
+        var state = HealthWatcherState()
         let answers = [0, 3599, 3600, 3601].map { state.isPruningDue(at($0)) }
         #expect(answers == [false, false, true, false])
     }
 
     @Test func `no second is recorded twice when the clock is set back`() {
-        var state = HealthRecordingState()
+        var state = HealthWatcherState()
         state.reset(to: FlakyWatcherSimulation.cluster(["n-1"]), now: at(100))
         _ = state.takePending(now: at(110))
         state.apply([.node(FlakyWatcherSimulation.node("n-1", ready: false))], now: at(50))
@@ -96,14 +96,14 @@ struct FlakyWatcherSimulation {
     private(set) var observedSeconds: Set<Int> = []
     private var random: SplitMix
     private var ready = Set(names)
-    private let file: HealthDatabase
+    private let file: HealthObservationDatabase
     private let folder = FileManager.default.temporaryDirectory.appending(path: "evenkeel-\(UUID())").path
-    private var state: HealthRecordingState?
+    private var state: HealthWatcherState?
     private var spanStart = 0
 
     init(seed: UInt64) throws {
         random = SplitMix(seed: seed)
-        file = try HealthDatabase.open(path: folder + "/observations.sqlite")
+        file = try HealthObservationDatabase.open(path: folder + "/observations.sqlite")
     }
 
     func remove() { try? FileManager.default.removeItem(atPath: folder) }
@@ -145,7 +145,7 @@ struct FlakyWatcherSimulation {
     }
 
     private mutating func start(at second: Int) async throws {
-        var fresh = HealthRecordingState(known: try await file.latest())
+        var fresh = HealthWatcherState(known: try await file.latest())
         fresh.reset(to: Self.cluster(ready), now: at(second))
         state = fresh
         spanStart = second

@@ -142,16 +142,16 @@ struct PlanSimulatorTests {
     }
 
     @Test func `fault rates are percentages, and invalid rates are rejected`() throws {
-        let rates = try FaultRates(["failing-step=2%", "dead-node=0%"])
+        let rates = try FaultProbabilities(["failing-step=2%", "dead-node=0%"])
         #expect(rates[.failingStep] == 0.02 && rates[.deadNode] == 0)
-        #expect(rates[.slowNode] == FaultRates()[.slowNode])
+        #expect(rates[.slowNode] == FaultProbabilities()[.slowNode])
         for text in ["flood=2%", "failing-step", "failing-step=2", "failing-step=101%"] {
-            #expect(throws: UserError.self, "\(text)") { try FaultRates([text]) }
+            #expect(throws: UserError.self, "\(text)") { try FaultProbabilities([text]) }
         }
     }
 
     @Test func `the same seed gives the same runs, and another seed gives different runs`() async {
-        var rates = FaultRates()
+        var rates = FaultProbabilities()
         rates.failingStep = 0.2
         let first = await ShopCluster.rehearsal(rates: rates).simulateRuns(8)
         let second = await ShopCluster.rehearsal(rates: rates).simulateRuns(8)
@@ -164,7 +164,7 @@ struct PlanSimulatorTests {
     }
 
     @Test func `a failed step halts the run and gives the reason`() async {
-        var rates = FaultRates.none
+        var rates = FaultProbabilities.none
         rates.failingStep = 1
         let rehearsal = ShopCluster.rehearsal(rates: rates)
         let report = SimulationReport(rehearsal, await rehearsal.simulateRuns(4), window: nil)
@@ -173,14 +173,14 @@ struct PlanSimulatorTests {
     }
 
     @Test func `a short API server outage and a slow image only delay the run`() async {
-        var rates = FaultRates.none
+        var rates = FaultProbabilities.none
         (rates.silentServer, rates.slowPod) = (1, 0.3)
         let nights = await ShopCluster.rehearsal(rates: rates).simulateRuns(6)
         #expect(nights.allSatisfy { $0.end == .done })
     }
 
     @Test func `a killed run resumes later and maintains each node once`() async {
-        var rates = FaultRates.none
+        var rates = FaultProbabilities.none
         rates.killedRun = 1
         let killed = ShopCluster.rehearsal(rates: rates)
         let calm = await ShopCluster.rehearsal().simulateRuns(6)
@@ -202,7 +202,7 @@ struct PlanSimulatorTests {
         // Two nodes may be in maintenance at once.
         #expect(cost.unnoticed == 0 && (1...2).contains(cost.worst))
         let careful = MaintenancePolicy(maxOut: .count(2), canary: CanaryPolicy(nodes: 1, soak: .zero))
-        #expect(await ShopCluster.rehearsal(careful, rates: FaultRates()).simulateBadUpdate(runs: 4).worst == 1)
+        #expect(await ShopCluster.rehearsal(careful, rates: FaultProbabilities()).simulateBadUpdate(runs: 4).worst == 1)
     }
 
     @Test func `if the window is too short, the first waves that fit are found`() async throws {
@@ -233,7 +233,7 @@ struct PlanSimulatorTests {
 
     private func upgrade(
         out: Int,
-        rates: FaultRates,
+        rates: FaultProbabilities,
         judge: @escaping WaveValidationCache.ValidatorDecorator = { $0 }
     ) -> PlanSimulator {
         let (target, policy) = (Version(major: 1, minor: 36, patch: 2), MaintenancePolicy(maxOut: .count(out)))
@@ -249,8 +249,9 @@ struct PlanSimulatorTests {
     }
 
     @Test func `200 simulated runs expose a bug in which a deleted node blocks other nodes`() async {
-        let forgetful = await upgrade(out: 1, rates: FaultRates()) { BuggyWaveValidator(judge: $0) }.simulateRuns(200)
-        let sound = await upgrade(out: 1, rates: FaultRates()).simulateRuns(200)
+        let forgetful = await upgrade(out: 1, rates: FaultProbabilities()) { BuggyWaveValidator(judge: $0) }
+            .simulateRuns(200)
+        let sound = await upgrade(out: 1, rates: FaultProbabilities()).simulateRuns(200)
         // A wave that cannot be validated waits this long. Then other waves go first, or the run halts.
         let recoverTimeout = RunTimeouts().recover / .seconds(1)
         let kept = zip(forgetful, sound).filter { forgetful, sound in

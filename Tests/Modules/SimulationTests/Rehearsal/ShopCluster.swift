@@ -43,7 +43,7 @@ enum ShopCluster {
         of purpose: PlanRequest.PlanKind = .maintenance,
         on cluster: Cluster = ShopCluster.cluster(),
         _ policy: MaintenancePolicy = MaintenancePolicy(maxOut: .count(2)),
-        rates: FaultRates = .none,
+        rates: FaultProbabilities = .none,
         seed: UInt64 = 1,
         judgedBy judge: @escaping WaveValidationCache.ValidatorDecorator = { $0 }
     ) -> PlanSimulator {

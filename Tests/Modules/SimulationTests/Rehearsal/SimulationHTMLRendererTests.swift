@@ -12,7 +12,7 @@ struct SimulationHTMLRendererTests {
     }
 
     @Test func `the page has both charts and needs no network`() async {
-        let rehearsal = ShopCluster.rehearsal(rates: FaultRates())
+        let rehearsal = ShopCluster.rehearsal(rates: FaultProbabilities())
         let runs = await rehearsal.simulateRuns(20)
         let report = SimulationReport(
             rehearsal,

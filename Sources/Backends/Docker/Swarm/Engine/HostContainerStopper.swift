@@ -20,7 +20,7 @@ package typealias HostRouteProvider =
     @Sendable (_ host: String, _ address: String?) async throws -> any DockerConnectionRoute
 
 /// Connects to a host's Docker engine only when an operation needs it.
-struct LazyContainerStopper: HostContainerStopper {
+struct LazilyConnectingContainerStopper: HostContainerStopper {
     let route: HostRouteProvider
 
     /// The timeout for stopping a container. It is longer than any sensible grace period, because the Docker engine

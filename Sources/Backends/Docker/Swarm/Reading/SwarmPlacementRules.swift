@@ -59,7 +59,7 @@ struct SwarmPlacementRules {
         // Collect the host label values that equal the constraint's value, ignoring upper and lower case as Swarm does.
         // If Swarm does not know the constraint's key, no host matches.
         let present = Set(nodes.compactMap { $0.labels[key] }.filter { $0.lowercased() == value.lowercased() })
-        let isKnown = HostConstraintLabels.isKnown(key)
+        let isKnown = PlacementConstraintKeys.isKnown(key)
         term.matchExpressions.append(
             LabelSelector.Requirement(
                 key: key,
@@ -79,7 +79,7 @@ struct SwarmPlacementRules {
 
     /// Normalizes a constraint's key. Label names are case-sensitive; everything else is not.
     private static func key(_ text: String) -> String {
-        for prefix in HostConstraintLabels.prefixes where text.lowercased().hasPrefix(prefix) {
+        for prefix in PlacementConstraintKeys.prefixes where text.lowercased().hasPrefix(prefix) {
             return prefix + text.dropFirst(prefix.count)
         }
         return text.lowercased()
@@ -91,13 +91,13 @@ struct SwarmPlacementRules {
         var requirements: [LabelSelector.Requirement] = []
         if !system.isEmpty {
             requirements.append(
-                LabelSelector.Requirement(key: HostConstraintLabels.operatingSystem, operator: .in, values: [system])
+                LabelSelector.Requirement(key: PlacementConstraintKeys.operatingSystem, operator: .in, values: [system])
             )
         }
         if !architecture.isEmpty {
             let names = Self.architectureAliases.first { $0.contains(architecture) } ?? [architecture]
             requirements.append(
-                LabelSelector.Requirement(key: HostConstraintLabels.architecture, operator: .in, values: names)
+                LabelSelector.Requirement(key: PlacementConstraintKeys.architecture, operator: .in, values: names)
             )
         }
         return requirements
@@ -109,7 +109,7 @@ struct SwarmPlacementRules {
 
 /// The host attributes that Swarm placement constraints can use, such as `node.role`. Users can also select hosts in
 /// Evenkeel by these names.
-enum HostConstraintLabels {
+enum PlacementConstraintKeys {
     static let operatingSystem = "node.platform.os"
     static let architecture = "node.platform.arch"
     static let prefixes = ["node.labels.", "engine.labels."]

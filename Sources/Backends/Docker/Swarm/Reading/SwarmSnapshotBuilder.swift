@@ -54,7 +54,7 @@ struct SwarmSnapshotBuilder {
             extended: GenericResourceParser.read(resources["GenericResources"])
         )
         for service in limited { allocatable.extended[service.replicasResource] = service.maxReplicas }
-        var labels = HostConstraintLabels.labels(of: host)
+        var labels = PlacementConstraintKeys.labels(of: host)
         // Use the host label `zone` as the Kubernetes zone label, which names the host's failure domain.
         if let zone = host.labels["zone"] { labels["topology.kubernetes.io/zone"] = zone }
         var node = Node(

@@ -60,11 +60,11 @@ extension PreUpgradeClusterFacts {
         _ commandLine: [String],
         of distribution: String,
         on node: String
-    ) -> [ComponentArgument] {
-        ComponentArgument.parse(commandLine, of: distribution, on: node).flatMap { argument in
+    ) -> [KubernetesComponentSetting] {
+        KubernetesComponentSetting.parse(commandLine, of: distribution, on: node).flatMap { argument in
             guard argument.name.hasSuffix("-arg") else { return [argument] }
             let component = String(argument.name.dropFirst(2).dropLast(4))
-            return ComponentArgument.parse(["--\(argument.value)"], of: component, on: node)
+            return KubernetesComponentSetting.parse(["--\(argument.value)"], of: component, on: node)
         }
     }
 
@@ -72,7 +72,7 @@ extension PreUpgradeClusterFacts {
     mutating func readStaticPod(_ pod: Pod, json cursor: JSONCursor) {
         for program in ContainerCommand.all(ofPodAt: cursor) {
             guard let component = program.component else { continue }
-            addArguments(ComponentArgument.parse(program.commandLine, of: component, on: pod.node))
+            addArguments(KubernetesComponentSetting.parse(program.commandLine, of: component, on: pod.node))
         }
         var (start, head) = (cursor, ObjectMetadata())
         tryOrLog { try start.object(at: "metadata") { try head.read(&$0) } }
@@ -132,7 +132,7 @@ extension PreUpgradeClusterFacts {
                 addOns.append(addOn)
             }
             if let component = program.component {
-                addArguments(ComponentArgument.parse(program.commandLine, of: component))
+                addArguments(KubernetesComponentSetting.parse(program.commandLine, of: component))
             }
         }
     }
@@ -183,7 +183,9 @@ extension PreUpgradeClusterFacts {
         }
     }
 
-    private mutating func addArguments(_ found: [ComponentArgument]) { arguments += found.compactMap(\.trimmed) }
+    private mutating func addArguments(_ found: [KubernetesComponentSetting]) {
+        arguments += found.compactMap(\.trimmed)
+    }
 
     private mutating func recordUse(_ habit: DeprecatedPodFeature, _ object: String) {
         uses[habit.rawValue, default: []].insert(object)

@@ -71,7 +71,7 @@ extension JSONCursor {
     }
 }
 
-extension StorageObjects {
+extension PersistentVolumeIndex {
     /// The storage capacity that a new volume for this claim needs. Empty if the scheduler does not check the capacity
     /// of the claim's StorageClass.
     func requiredCapacity(for claim: PersistentVolumeClaim) -> [String: Int64] {

@@ -15,11 +15,11 @@ struct WorkloadController: Hashable {
     /// The reason why an eviction would not move a pod: the pod would get no replacement, or the replacement would
     /// return to the same node.
     private var ownEvictionRisk: EvictionRisk?
-    private var indexFailureLimit: JobIndexFailureLimit?
+    private var indexFailureLimit: JobPerIndexFailureLimit?
 
     init(kind: String, json cursor: inout JSONCursor, _ shared: JSONParseCache = JSONParseCache()) throws {
         var head = ObjectMetadata()
-        var state = WorkloadControllerState(kind)
+        var state = WorkloadSpecAndStatus(kind)
         let annotations = Self.annotations(of: kind)
         try cursor.object { cursor, key in
             switch key {
@@ -32,7 +32,7 @@ struct WorkloadController: Hashable {
         self.init(head, state)
     }
 
-    private init(_ head: ObjectMetadata, _ state: WorkloadControllerState) {
+    private init(_ head: ObjectMetadata, _ state: WorkloadSpecAndStatus) {
         let id = WorkloadID(kind: state.kind, namespace: head.namespaceOrDefault, name: head.name)
         let wanted = id.keepsReplicas ? state.replicas ?? 1 : nil
         workload = Workload(id: id, replicas: wanted, minReadySeconds: state.minReadySeconds)

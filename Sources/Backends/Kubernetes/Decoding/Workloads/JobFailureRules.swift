@@ -49,11 +49,11 @@ struct JobFailureRules: Hashable {
 
     /// The number of failures that each completion index of the Job may have. Nil without `backoffLimitPerIndex`, or if
     /// an eviction does not count as a failure.
-    func indexFailureLimit(_ template: PodTemplate?) -> JobIndexFailureLimit? {
+    func indexFailureLimit(_ template: PodTemplate?) -> JobPerIndexFailureLimit? {
         guard let backoffLimitPerIndex, !isFinished, countsEvictionAsFailure(template) else { return nil }
         let why: LocalizableMessage =
             "\(indexFailureMessage): it allows no further failure (backoffLimitPerIndex \(backoffLimitPerIndex)), and an eviction is one"
-        return JobIndexFailureLimit(failures: backoffLimitPerIndex, risk: Self.jobFailureRisk(why))
+        return JobPerIndexFailureLimit(failures: backoffLimitPerIndex, risk: Self.jobFailureRisk(why))
     }
 
     private var indexFailureMessage: LocalizableMessage {
@@ -86,7 +86,7 @@ struct JobFailureRules: Hashable {
 
 /// For an indexed Job: the number of pod failures that one completion index may have. Also holds the risk that an
 /// eviction has once an index has reached that number.
-struct JobIndexFailureLimit: Hashable {
+struct JobPerIndexFailureLimit: Hashable {
     var failures: Int
     var risk: EvictionRisk
 }

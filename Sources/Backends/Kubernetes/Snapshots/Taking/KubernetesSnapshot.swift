@@ -4,7 +4,7 @@ package import Foundation
 
 /// A snapshot that Evenkeel writes. The file is an ordinary Kubernetes `List`, which other programs can read too.
 package struct KubernetesSnapshot: PortableSnapshot {
-    private var objects: SnapshotObjects
+    private var objects: SnapshotObjectsJSON
     private let kinds: Set<String>
     private let notes: Set<SnapshotWarning>
     private let server: APIServerVersion?
@@ -21,7 +21,7 @@ package struct KubernetesSnapshot: PortableSnapshot {
     package let cluster: Cluster
 
     init(_ collector: consuming KubernetesObjectCollector) {
-        objects = collector.keptObjects ?? SnapshotObjects()
+        objects = collector.keptObjects ?? SnapshotObjectsJSON()
         kinds = collector.kinds
         notes = collector.notes
         server = collector.server

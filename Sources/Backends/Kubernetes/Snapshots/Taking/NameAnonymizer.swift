@@ -45,17 +45,17 @@ final class NameAnonymizer {
 
     func name(_ text: String) -> String {
         if let known = names[text] { return known }
-        let alias = WellKnownNames.contains(text) ? text : translate(text)
+        let alias = NamesExemptFromAnonymization.contains(text) ? text : translate(text)
         names[text] = alias
         return alias
     }
 
     private func translate(_ text: String) -> String {
-        let start = WellKnownNames.keptPrefix(of: text)
+        let start = NamesExemptFromAnonymization.keptPrefix(of: text)
         var alias = String(start)
         var rest = text[start.endIndex...]
         while let first = rest.first {
-            if let program = DrainDependency.publicName(atStartOf: rest) {
+            if let program = ComponentRequiredForDrain.publicName(atStartOf: rest) {
                 alias += program
                 rest = rest.dropFirst(program.count)
                 continue
@@ -70,7 +70,7 @@ final class NameAnonymizer {
     private func alias(of word: Substring, in text: String) -> String {
         let isNumber = word.allSatisfy(\.isWholeNumber) && orderedPods.contains(String(text[..<word.endIndex]))
         let word = String(word)
-        if isNumber || WellKnownNames.words.contains(word) { return word }
+        if isNumber || NamesExemptFromAnonymization.words.contains(word) { return word }
         if let alias = words[word] { return alias }
         unknownWords.insert(word)
         return word
@@ -93,8 +93,8 @@ extension NameAnonymizer {
 
     func value(_ text: String, of key: String) -> String {
         let isNumber = numberedKeys.contains(key) && Int(text) != nil
-        if isNumber || WellKnownNames.keysOfPlainValues.contains(key) { return text }
-        let end = WellKnownNames.keptSuffix(of: text, labelled: key)
+        if isNumber || NamesExemptFromAnonymization.keysOfPlainValues.contains(key) { return text }
+        let end = NamesExemptFromAnonymization.keptSuffix(of: text, labelled: key)
         return end.isEmpty ? name(text) : name(String(text.dropLast(end.count))) + end
     }
 

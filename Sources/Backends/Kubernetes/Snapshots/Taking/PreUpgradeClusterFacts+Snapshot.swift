@@ -38,7 +38,7 @@ extension PreUpgradeClusterFacts {
             switch key {
             case "arguments":
                 arguments = try cursor.list { try $0.map() }.map { fields in
-                    ComponentArgument(
+                    KubernetesComponentSetting(
                         component: fields["component"] ?? "",
                         name: fields["name"] ?? "",
                         value: fields["value"] ?? "",

@@ -14,7 +14,7 @@ extension SSHAccessForPlan {
     ///   - waves: the plan's waves, which show the versions that each node is upgraded through.
     ///   - asksNeeded: if true, first runs the playbook's `needed` script, and skips the checks on a node that needs no
     ///     maintenance.
-    ///   - keepsUploads: see ``NodePreflightTask/keepsUploads``.
+    ///   - keepsUploads: see ``NodePreflightChecks/keepsUploads``.
     /// - Returns: the results by node name.
     func preflight(
         of nodes: Set<String>,
@@ -28,7 +28,7 @@ extension SSHAccessForPlan {
             for node in wave.nodes { versions[node, default: []] += wave.version.map { [$0] } ?? [] }
         }
         let work = jobs.jobsWithWork.filter { nodes.contains($0.target.node) }.map { job in
-            NodePreflightTask(
+            NodePreflightChecks(
                 target: job.target,
                 requires: requires,
                 needed: asksNeeded ? job.needed : nil,
@@ -48,13 +48,13 @@ extension SSHAccessForPlan {
     /// Returns the environment variables for the preflight scripts: one set for each version that the node is upgraded
     /// to. The scripts run once with each set. For example, an upgrade from 1.33 to 1.35 is checked as 1.33 to 1.34,
     /// and then as 1.34 to 1.35.
-    private static func rounds(of job: NodePlaybookTask, through versions: [Version]) -> [[String: String]] {
+    private static func rounds(of job: NodePlaybookSteps, through versions: [Version]) -> [[String: String]] {
         if versions.isEmpty { return [job.variables] }
         return zip(versions, [nil] + versions.map(Optional.some)).map { job.variables(towards: $0, from: $1) }
     }
 
     private static func check(
-        _ jobs: [NodePreflightTask],
+        _ jobs: [NodePreflightChecks],
         through shell: SSHNodeShell,
         closesConnections: Bool
     ) async throws -> [String: PlaybookPreflightResult] {

@@ -118,7 +118,7 @@ struct ChangeRequestDocument {
 
     /// The document as a self-contained HTML page, for a browser or a printer.
     var html: String {
-        let page = HTMLPageContext(language)
+        let page = HTMLPageFormatter(language)
         let blocks = parts.map { part -> HTMLMarkup in
             switch part {
             case .heading(let text): return "<h2>\(page.localize(text))</h2>\n"

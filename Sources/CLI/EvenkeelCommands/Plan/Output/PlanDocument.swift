@@ -34,7 +34,7 @@ struct PlanDocument: Encodable {
 extension PlanDocument {
     /// Encodes the plan file without the pod moves (which pod goes from which node to which). Each wave gets an empty
     /// list of moves.
-    private struct DocumentWithoutMoves: Encodable {
+    private struct DocumentWithoutPodMoves: Encodable {
         var document: PlanDocument
 
         func encode(to encoder: any Encoder) throws {
@@ -49,7 +49,7 @@ extension PlanDocument {
     /// many. So the document is encoded without the moves, which are then inserted as text.
     var text: String {
         get throws {
-            let lines = try Console.json(DocumentWithoutMoves(document: self)).utf8
+            let lines = try Console.json(DocumentWithoutPodMoves(document: self)).utf8
                 .split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
             // Find the lines with the `moves` key. Matching whole lines is safe, because a JSON string cannot contain a
             // raw line break.
@@ -166,8 +166,8 @@ extension PlanNotes {
         on plan: Plan,
         _ settings: Settings,
         in cluster: Cluster,
-        _ estimates: DurationEstimates,
-        measured: DurationEstimates,
+        _ estimates: WaveDurationEstimates,
+        measured: WaveDurationEstimates,
         runOptions: [String]
     ) throws {
         let objectives = ErrorBudgetForecast.of(plan, settings, on: cluster, measured)
@@ -212,7 +212,7 @@ extension ErrorBudgetForecast {
         _ plan: Plan,
         _ settings: Settings,
         on cluster: Cluster,
-        _ estimates: DurationEstimates
+        _ estimates: WaveDurationEstimates
     ) -> [ErrorBudgetForecast] {
         if settings.objectives.isEmpty { return [] }
         let forecast = PlanForecast(plan, on: cluster, estimates)

@@ -172,7 +172,7 @@ struct PlanSummaryRenderer {
     }
 }
 
-extension TimeEstimate {
+extension EstimatedDurationRange {
     /// The range of the estimated duration as text, such as `2 min to 10 min`.
     var text: String {
         let (least, largestWaveSize) = (DurationFormatter.text(.seconds(low)), DurationFormatter.text(.seconds(high)))

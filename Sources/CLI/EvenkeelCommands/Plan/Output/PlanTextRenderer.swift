@@ -38,7 +38,7 @@ struct PlanTextRenderer {
         var parts = [answer.lines(style), obstacles.lines(style), notes.requiredFiles?.lines(style) ?? []]
         parts += effects.paragraphs(style)
         parts += [waivers, copiedMetadata, WaveTableRenderer(plan, terms, style).lines]
-        if listsMoves { parts += plan.waves.map { WaveMovesRenderer($0, of: plan, terms).lines } }
+        if listsMoves { parts += plan.waves.map { WavePodMovesRenderer($0, of: plan, terms).lines } }
         parts += [rebalance, windows, objectives, boundsAndAssumptions, trialHints, next.lines(plan, notes, style)]
         parts.removeAll(where: \.isEmpty)
         // If the output is taller than the terminal, its first lines scroll away. So repeat at the end whether the plan

@@ -11,7 +11,7 @@ extension PlannedMaintenanceWindow {
         _ plan: Plan,
         _ settings: Settings,
         on cluster: Cluster,
-        _ estimates: DurationEstimates
+        _ estimates: WaveDurationEstimates
     ) throws -> [PlannedMaintenanceWindow]? {
         let schedule = try MaintenanceWindowSchedule(settings.windows, from: plan.createdAt)
         if schedule.isAlwaysOpen || plan.waves.isEmpty { return nil }
@@ -20,7 +20,7 @@ extension PlannedMaintenanceWindow {
             let soak = wave.isCanary ? plan.policy.canary?.soak ?? .zero : .zero
             return (number: wave.number, time: Duration.seconds(time.high), soak: soak)
         }
-        return MaintenanceWindowCalendar(schedule, waves: waves, from: plan.createdAt).openings.map {
+        return WaveToWindowAssignment(schedule, waves: waves, from: plan.createdAt).openings.map {
             PlannedMaintenanceWindow(opens: "\($0.start)", closes: "\($0.end)", waves: $0.waves)
         }
     }

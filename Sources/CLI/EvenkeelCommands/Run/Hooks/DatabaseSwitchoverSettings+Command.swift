@@ -12,7 +12,7 @@ extension DatabaseSwitchoverSettings {
                 "NAMESPACE": primary.id.namespace, "POD": primary.id.name, "WORKLOAD": primary.workload?.name ?? "",
                 "NODE": primary.node ?? "", "REPLICA": newPrimary?.id.name ?? "",
             ]
-            return try await LocalCommand.failure(of: command, variables: variables, timeout: timeout)
+            return try await ShellCommandRunner.failure(of: command, variables: variables, timeout: timeout)
         }
     }
 }

@@ -65,7 +65,7 @@ struct HookRunner: Sendable {
     /// long enough for a receiver that hangs for a minute.
     private static let finalDeliveryTimeout: Duration = .seconds(120)
 
-    private let run: RunRecord
+    private let run: RunMetadata
     private let waves: PlannedWaveTracker
     private let time: any WallClock
     private let waitForStop: (@Sendable () async -> Void)?
@@ -84,7 +84,7 @@ struct HookRunner: Sendable {
     ///     be delivered.
     init(
         _ hooks: [HookSettings],
-        run: RunRecord,
+        run: RunMetadata,
         waves: PlannedWaveTracker = PlannedWaveTracker([]),
         time: any WallClock,
         authorities: String? = nil,

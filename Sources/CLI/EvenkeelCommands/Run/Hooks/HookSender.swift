@@ -43,7 +43,12 @@ struct HookSender: Sendable {
         do {
             switch hook.target {
             case .command(let script):
-                return try await LocalCommand.failure(of: script, variables: [:], input: json, timeout: hook.timeout)
+                return try await ShellCommandRunner.failure(
+                    of: script,
+                    variables: [:],
+                    input: json,
+                    timeout: hook.timeout
+                )
             case .webhook(let url):
                 let request = HTTPRequest(
                     .POST,

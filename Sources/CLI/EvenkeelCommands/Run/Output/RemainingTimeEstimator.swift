@@ -4,7 +4,7 @@ import Planning
 
 /// Estimates the remaining time of a run: at first from the plan's estimate, later from the nodes done so far.
 struct RemainingTimeEstimator: Hashable, Sendable {
-    private let estimate: TimeEstimate?
+    private let estimate: EstimatedDurationRange?
     var start: RunStatus.SessionStart?
 
     /// Creates the estimator for one run.
@@ -13,7 +13,7 @@ struct RemainingTimeEstimator: Hashable, Sendable {
     ///   - estimate: the estimated duration of the whole plan. Nil if there is none.
     ///   - start: the run's progress when the current process began to execute the run. Nil if no process is executing
     ///     the run.
-    init(estimate: TimeEstimate?, start: RunStatus.SessionStart? = nil) {
+    init(estimate: EstimatedDurationRange?, start: RunStatus.SessionStart? = nil) {
         (self.estimate, self.start) = (estimate, start)
     }
 

@@ -9,7 +9,7 @@ struct RunProgressTable: Hashable, Sendable {
     var status: RunStatus
     /// The run's title, such as `Upgrade to v1.36.2`. Nil for the drain of one node.
     var title: String?
-    var estimate: TimeEstimate?
+    var estimate: EstimatedDurationRange?
     var tracker = RunProgressTracker()
 
     /// Renders the table for this moment, so that it fits the terminal's width and height.

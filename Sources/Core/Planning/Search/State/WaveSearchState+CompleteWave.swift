@@ -80,7 +80,7 @@ extension WaveSearchState {
             primaryNodes: task.primaryNodes.isEmpty ? 0 : wave.nodes.count(where: task.primaryNodes.contains),
             extraRounds: max(0, wave.rounds - (wave.nodes.map { initialRounds[$0] }.max() ?? 1))
         )
-        wave = CurrentWave()
+        wave = WaveBeingBuilt()
         return draft
     }
 
@@ -90,6 +90,6 @@ extension WaveSearchState {
         for node in wave.nodes { putBack(node) }
         for limit in wave.touchedLimits { evictionsByLimit[limit] = 0 }
         for group in outOfGroup.indices { outOfGroup[group] = 0 }
-        wave = CurrentWave()
+        wave = WaveBeingBuilt()
     }
 }

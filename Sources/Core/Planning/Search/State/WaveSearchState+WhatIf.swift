@@ -41,7 +41,7 @@ extension WaveSearchState {
         var log: [UndoEntry] = []
         let broken = placePods(of: node, &log)
         rollBack(log) { $0.putBack(node) }
-        wave = CurrentWave()
+        wave = WaveBeingBuilt()
         relaxed = []
         setPhase(node, to: before.phase)
         podsWaitingForNode = before.podsWaitingForNode

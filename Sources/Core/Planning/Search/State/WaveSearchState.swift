@@ -53,7 +53,7 @@ struct WaveSearchState {
     /// How often the search has tried to add nodes to a wave. Used to limit the search time.
     var tries = 0
 
-    var wave = CurrentWave()
+    var wave = WaveBeingBuilt()
     /// The target node of each pod in the current wave, or -1.
     var target: [Int]
     /// The pods that move to each node in the current wave. Indexed by node.
@@ -174,7 +174,7 @@ struct WaveSearchState {
 }
 
 /// The wave that is being built: its nodes so far, and their pods.
-struct CurrentWave {
+struct WaveBeingBuilt {
     var nodes: [Int] = []
     /// The pods that need a target node.
     var pods: [Int] = []

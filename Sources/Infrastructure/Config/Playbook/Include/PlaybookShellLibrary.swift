@@ -19,7 +19,7 @@ package struct PlaybookShellLibrary: Codable, Hashable, Sendable {
 extension Playbook {
     /// Returns the environment variables for the playbook's scripts on one node. Some of the variables contain the
     /// shell functions that the playbook includes.
-    package func variables(_ environment: PlaybookEnvironment, inputs: [String: String]) -> [String: String] {
+    package func variables(_ environment: ScriptEnvironmentVariables, inputs: [String: String]) -> [String: String] {
         var variables = environment.variables(inputs: inputs)
         for (index, file) in functions.enumerated() {
             // Start the numbers at 1000, so that all have four digits. The variable names then sort in the order of the

@@ -63,7 +63,7 @@ package enum RemoteScriptRenderer {
     ) throws(PlaybookScriptError) -> String {
         var lines = ["{"]
         for (name, value) in environment.sorted(by: { $0.key < $1.key }) {
-            guard PlaybookEnvironment.isIdentifier(name) else { throw .badName(name) }
+            guard ScriptEnvironmentVariables.isIdentifier(name) else { throw .badName(name) }
             guard value.utf8.count <= maxTextBytes else { throw .tooLong("variable \(name)", bytes: value.utf8.count) }
             guard !value.utf8.contains(0) else { throw .containsNUL("variable \(name)") }
             lines.append("export \(name)=\(quoted(value))")

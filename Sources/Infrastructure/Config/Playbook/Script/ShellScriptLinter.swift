@@ -39,14 +39,14 @@ package struct ShellScriptLinter: Sendable {
     package init(of playbook: Playbook) {
         let ofFunctions = playbook.functions.flatMap { Self.assignedNames(in: $0.text) }
         predefinedVariables = Self.standardVariables.union(
-            PlaybookEnvironment.names + playbook.inputs.map(\.name) + ofFunctions
+            ScriptEnvironmentVariables.names + playbook.inputs.map(\.name) + ofFunctions
         )
     }
 
     package func warnings(in script: String) -> [Warning] {
         let interpreter = ScriptInterpreter(of: script)
         guard interpreter.isShell else { return [] }
-        let lines = ShellCodeExtractor.lines(of: script)
+        let lines = ShellCommentAndQuoteStripper.lines(of: script)
         let syntax = interpreter.isPOSIXShell ? bashWarnings(in: lines) : []
         return (syntax + variableWarnings(in: lines, of: script, interpreter)).sorted { $0.line < $1.line }
     }

@@ -8,7 +8,7 @@ extension FakeKubernetes {
     ) throws(FakeAPIStatusError)
         -> FakeAPIResponse
     {
-        let filter = try ObjectFilter(kind, namespace, request)
+        let filter = try ListWatchFilter(kind, namespace, request)
         let token = try ContinueToken(request.parameter("continue"))
         let revision = try listRevision(request, token)
         guard let objects = revision == store.revision ? store.all(kind) : store.all(kind, at: revision) else {
@@ -25,7 +25,7 @@ extension FakeKubernetes {
         _ kind: ResourceKind,
         _ matching: [(key: ObjectKey, object: FakeAPIJSONValue)],
         _ revision: Int,
-        _ filter: ObjectFilter,
+        _ filter: ListWatchFilter,
         _ request: FakeAPIRequest
     ) -> FakeAPIResponse {
         var metadata: FakeAPIJSONValue = ["resourceVersion": .string(String(revision))]

@@ -2,7 +2,7 @@ package import ClusterModel
 
 /// The state of an open watch: its filter, and which events the client has already received.
 package struct WatchSubscription: Sendable {
-    let filter: ObjectFilter
+    let filter: ListWatchFilter
     let apiVersion: String
     let wantsBookmarks: Bool
     /// True if each object is sent as a table with one row.

@@ -8,7 +8,7 @@ extension FakeKubernetes {
     ) throws(FakeAPIStatusError)
         -> FakeAPIResponse
     {
-        let filter = try ObjectFilter(kind, namespace, request)
+        let filter = try ListWatchFilter(kind, namespace, request)
         let text = request.parameter("resourceVersion") ?? ""
         let revision = text.isEmpty ? 0 : try Self.revision(text)
         let sendsInitial = request.flag("sendInitialEvents")

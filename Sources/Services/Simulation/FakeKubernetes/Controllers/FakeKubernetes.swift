@@ -20,7 +20,7 @@ package struct FakeKubernetes: Sendable {
     /// A separate random number generator for audit IDs. With a shared generator, read requests would change the later
     /// random values of the simulation.
     var auditRandom: FakeClusterRandomGenerator
-    var eventQueue = FakeClusterEventQueue()
+    var eventQueue = FakeClusterActionQueue()
     var pods = FakePodIndex()
     var nodes: [String: FakeNodeState] = [:]
     /// The selector of each PDB, by namespace.
@@ -30,7 +30,7 @@ package struct FakeKubernetes: Sendable {
     /// The time at which each terminating pod stops, by pod UID.
     var stopTimes: [String: Instant] = [:]
     /// The events that are deferred while the controllers are stopped. Nil while they run.
-    var deferredControllerEvents: [FakeClusterEvent]?
+    var deferredControllerEvents: [FakeClusterTimedAction]?
     var addressCounter = 0
     /// The time of the next periodic heartbeat of the kubelets.
     var nextHeartbeat: Instant
@@ -99,7 +99,9 @@ package struct FakeKubernetes: Sendable {
     /// Returns all objects of a kind, sorted by namespace and name.
     package func objects(_ kind: ResourceKind) -> [(key: ObjectKey, object: FakeAPIJSONValue)] { store.all(kind) }
 
-    mutating func scheduleAfter(_ delay: Duration, _ event: FakeClusterEvent) { eventQueue.add(event, at: now + delay) }
+    mutating func scheduleAfter(_ delay: Duration, _ event: FakeClusterTimedAction) {
+        eventQueue.add(event, at: now + delay)
+    }
 
     mutating func reconcile(_ kind: ResourceKind, _ key: ObjectKey) {
         let delay = kind == .budget ? options.budgetDelay : options.controllerDelay
@@ -108,7 +110,7 @@ package struct FakeKubernetes: Sendable {
 }
 
 extension FakeKubernetes {
-    private mutating func perform(_ event: FakeClusterEvent) {
+    private mutating func perform(_ event: FakeClusterTimedAction) {
         switch event {
         case .reconcile, .taintNode, .evictUntoleratingPods:
             guard deferredControllerEvents == nil else {
@@ -126,7 +128,7 @@ extension FakeKubernetes {
         }
     }
 
-    private mutating func performController(_ event: FakeClusterEvent) {
+    private mutating func performController(_ event: FakeClusterTimedAction) {
         switch event {
         case .reconcile(let kind, let key): reconcileNow(kind, key)
         case .taintNode(let name): updateTaints(node: name)

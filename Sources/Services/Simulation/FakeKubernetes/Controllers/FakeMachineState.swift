@@ -10,7 +10,7 @@ struct FakeMachineState: Sendable {
     /// True if the network plugin is broken: the node stays Ready, but its new pods stay Pending.
     var hasBrokenNetwork = false
     /// Pod starts that wait for the network plugin.
-    var blockedStarts: [FakeClusterEvent] = []
+    var blockedStarts: [FakeClusterTimedAction] = []
     /// Kubelet events that are deferred until the node's machine is up again.
-    var deferredEvents: [FakeClusterEvent] = []
+    var deferredEvents: [FakeClusterTimedAction] = []
 }

@@ -1,7 +1,7 @@
 import ClusterModel
 
 /// The scheduling constraints of a pod. They never change, so they are parsed only once.
-struct FakePodConstraints: Sendable {
+struct FakePodSchedulingConstraints: Sendable {
     /// The spec as a `Pod` of the cluster model. See ``FakePodState/model`` for the pod's current state.
     let pod: Pod
     /// The `tolerationSeconds` of each toleration. Nil means forever.
@@ -77,7 +77,7 @@ struct FakePodConstraints: Sendable {
 struct FakePodState: Sendable {
     let key: ObjectKey
     let uid: String
-    let rules: FakePodConstraints
+    let rules: FakePodSchedulingConstraints
     var labels: Labels
     var owner: OwnerReference?
     var node: String?
@@ -97,9 +97,9 @@ struct FakePodState: Sendable {
         return pod
     }
 
-    init(_ key: ObjectKey, _ pod: FakeAPIJSONValue, rules: FakePodConstraints?) {
+    init(_ key: ObjectKey, _ pod: FakeAPIJSONValue, rules: FakePodSchedulingConstraints?) {
         self.key = key
-        self.rules = rules ?? FakePodConstraints(pod)
+        self.rules = rules ?? FakePodSchedulingConstraints(pod)
         uid = pod["metadata", "uid"]?.string ?? ""
         labels = pod.labels
         owner = pod.controller

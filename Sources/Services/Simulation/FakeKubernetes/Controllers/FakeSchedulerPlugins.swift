@@ -6,14 +6,14 @@ struct FakeSchedulerPlugins {
     private let pods: FakePodIndex
     private let requirements: SchedulingRequirements
     private let neighbours: InterPodFilters
-    private let volumes: FakeVolumeFilter
+    private let volumes: FakeSchedulerVolumeFilter
     private let devices: FakeDeviceAllocator
 
     init(
         of pod: FakePodState,
         pods: FakePodIndex,
         nodes: [String: FakeNodeState],
-        volumes: FakeVolumeFilter,
+        volumes: FakeSchedulerVolumeFilter,
         devices: FakeDeviceAllocator
     ) {
         (self.pod, self.pods, self.volumes, self.devices) = (pod, pods, volumes, devices)

@@ -2,7 +2,7 @@ import ClusterModel
 
 extension FakeKubernetes {
     /// Defers a kubelet event if the kubelet's node is down. Returns true if the event was deferred.
-    private mutating func deferIfHostDown(_ event: FakeClusterEvent, on node: String?) -> Bool {
+    private mutating func deferIfHostDown(_ event: FakeClusterTimedAction, on node: String?) -> Bool {
         guard let node, hosts[node]?.isDown == true else { return false }
         hosts[node]?.deferredEvents.append(event)
         return true

@@ -23,7 +23,7 @@ extension FakeKubernetes {
         guard let pod = pods[key], pod.node == nil, pod.isActive else { return }
         claimDevices(for: pod)
         let devices = FakeDeviceAllocator(of: key, in: store)
-        let volumes = FakeVolumeFilter(of: pod, in: store)
+        let volumes = FakeSchedulerVolumeFilter(of: pod, in: store)
         let placement = FakeSchedulerPlugins(of: pod, pods: pods, nodes: nodes, volumes: volumes, devices: devices)
         var obstacles: [String: Int] = [:]
         var best: (name: String, score: Int64)?

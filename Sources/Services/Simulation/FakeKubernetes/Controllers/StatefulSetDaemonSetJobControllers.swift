@@ -48,7 +48,7 @@ extension FakeKubernetes {
     mutating func reconcileDaemonSet(_ key: ObjectKey) {
         guard let set = store[.daemonSet, key] else { return }
         let owned = pods.owned(by: set["metadata", "uid"]?.string ?? "")
-        let template = FakePodConstraints(defaultedTemplate(of: set)).pod
+        let template = FakePodSchedulingConstraints(defaultedTemplate(of: set)).pod
         var requirements = SchedulingRequirements(of: template)
         // Ignore the node labels that topology spread constraints require. Only the scheduler checks these labels, not
         // the DaemonSet controller.

@@ -97,7 +97,7 @@ struct ReleaseChangesCheck: PreflightCheck {
             return result.add(Finding(rule: .versionNote, severity: .warning, message: message, fix: fix))
         }
         for node in selectedServers {
-            let subjects = [ComponentArgument.emulatedVersion, nodeName(node)]
+            let subjects = [KubernetesComponentSetting.emulatedVersion, nodeName(node)]
             result.add(
                 DrainObstacle(node: node, rule: .versionNote, subjects: subjects, message: message, fix: fix)
             )
@@ -105,7 +105,7 @@ struct ReleaseChangesCheck: PreflightCheck {
     }
 
     /// The name of the `--emulated-version` flag without the leading dashes, as the kubeadm configuration writes it.
-    private static let emulationKey = String(ComponentArgument.emulatedVersion.dropFirst(2))
+    private static let emulationKey = String(KubernetesComponentSetting.emulatedVersion.dropFirst(2))
 
     private func blocksNodes(_ concern: UpgradeIssue) -> Bool {
         concern.severity == .blocking && !blocksOnlyAfterTrial(concern)
@@ -184,7 +184,7 @@ struct ReleaseChangesCheck: PreflightCheck {
         changesMinor: Bool,
         into result: inout PreflightCheckResult
     ) {
-        let check = AddOnCheck(cluster, isManaged: isManaged)
+        let check = AddOnCompatibilityCheck(cluster, isManaged: isManaged)
         for old in check.tooOld(for: target.minor) {
             result.add(
                 Finding(
@@ -201,7 +201,7 @@ struct ReleaseChangesCheck: PreflightCheck {
         result.add(Finding(rule: .addOn, severity: .note, message: LocalizableMessage(check.summary), fix: fix))
     }
 
-    private func missedChecks(_ target: Version, changesMinor: Bool) -> [SkippedUpgradeCheck] {
+    private func missedChecks(_ target: Version, changesMinor: Bool) -> [UpgradeCheckWithoutData] {
         var missed = cluster.upgradeCheckData.missedChecks
         if changesMinor, let beyond = ReleaseChangeTable.kubernetes.missedCheck(for: target.minor) {
             missed.append(beyond)
@@ -209,7 +209,7 @@ struct ReleaseChangesCheck: PreflightCheck {
         for (node, reason) in cluster.upgradeCheckData.unreadNodes.sorted(by: { $0.key < $1.key }) {
             let check: LocalizableMessage = "the kubelet's arguments on \(node)"
             missed.append(
-                SkippedUpgradeCheck(
+                UpgradeCheckWithoutData(
                     check,
                     because: "\(reason)",
                     fix: "make SSH and sudo work there, and plan again"

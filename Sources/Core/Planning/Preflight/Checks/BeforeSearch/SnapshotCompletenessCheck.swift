@@ -79,7 +79,7 @@ struct SnapshotCompletenessCheck: PreflightCheck {
 }
 
 extension Finding {
-    init(_ missed: SkippedUpgradeCheck) {
+    init(_ missed: UpgradeCheckWithoutData) {
         self.init(rule: .notChecked, severity: .warning, message: missed.message, fix: missed.fix)
     }
 }

@@ -1,0 +1,103 @@
+import ClusterModel
+
+/// The cluster's PersistentVolumeClaims, PersistentVolumes and StorageClasses, joined into `Volume` values.
+struct PersistentVolumeIndex: Sendable {
+    var claims: [ClaimID: PersistentVolumeClaim] = [:]
+    var volumes: [String: PersistentVolume] = [:]
+    var classes: [String: StorageClass] = [:]
+    /// The topology label keys that CSI drivers use.
+    var driverTopologyKeys: Set<String> = []
+    /// The drivers whose storage capacity the scheduler checks.
+    var capacityReportingDrivers: Set<String> = []
+    /// The `attachRequired` value of each CSIDriver.
+    var attachingDrivers: [String: Bool] = [:]
+    /// The CSIStorageCapacity objects that were read from the cluster or the snapshot.
+    var pools: [PodID: CSIStorageCapacity] = [:]
+
+    var all: [Volume] { claims.values.map(volume) }
+
+    /// The node label keys that drivers, volumes and classes use to restrict where data is accessible.
+    var nodeKeys: Set<String> {
+        let terms = [volumes.values.map(\.nodeAffinity), classes.values.map(\.allowedTopologies)].joined().joined()
+        return terms.reduce(into: driverTopologyKeys) { keys, term in
+            for requirement in term.matchExpressions { keys.insert(requirement.key) }
+        }
+    }
+
+    /// The claims bound to a volume.
+    func claims(on volume: String) -> [PersistentVolumeClaim] { claims.values.filter { $0.volume == volume } }
+
+    /// The claims that are not bound yet. The StorageClass of such a claim decides whether binding waits for a pod
+    /// (`WaitForFirstConsumer`).
+    var pending: [PersistentVolumeClaim] { claims.values.filter { !$0.isBound } }
+
+    /// Describes a claim as the scheduler's volume plugins see it.
+    func volume(_ claim: PersistentVolumeClaim) -> Volume {
+        if claim.isEphemeral { return replacementVolume(like: claim) }
+        var volume = Volume(claim: claim.id, binding: binding(of: claim))
+        volume.isForOnePod = claim.accessModes.contains("ReadWriteOncePod")
+        volume.isForManyNodes = claim.isForManyNodes
+        let bound = volumes[claim.volume]
+        volume.nodeAffinity =
+            bound?.nodeAffinity ?? (claim.isBound ? [] : storageClass(of: claim)?.allowedTopologies ?? [])
+        volume.topology = bound?.topology ?? [:]
+        volume.isLocal = bound?.isLocal ?? false
+        volume.onlyReplica = bound?.onlyReplica
+        volume.replicas = bound?.replicas
+        volume.driver = bound == nil ? storageClass(of: claim)?.driver : bound?.driver
+        // Use the access modes of the PersistentVolume, as the attach/detach controller does. If the volume has none,
+        // use those of the claim.
+        let modes = bound.map(\.accessModes).flatMap { $0.isEmpty ? nil : $0 } ?? claim.accessModes
+        let isAttached = bound?.isShared != true && volume.driver.map(attaches) != false
+        let isExclusive = !modes.isEmpty && modes.isDisjoint(with: ["ReadWriteMany", "ReadOnlyMany"])
+        volume.attachesToOneNode = isExclusive && !volume.isLocal && isAttached
+        if volume.binding == .waitsForPod { volume.requiredCapacity = requiredCapacity(for: claim) }
+        if case .bound = volume.binding {
+            // A CSI volume that is being deleted cannot be attached to another node, because the external-attacher
+            // refuses it.
+            let isLost = bound?.isTerminating == true && volume.driver != nil && isAttached
+            volume.deletion = claim.isTerminating ? .claim : isLost ? .volume : nil
+        }
+        return volume
+    }
+
+    private func attaches(_ driver: String) -> Bool {
+        attachingDrivers[driver] ?? !Self.mountingDrivers.contains(driver)
+    }
+
+    /// The CSI drivers for network file systems, which mount a volume without attaching it to the node. This list is
+    /// used if the cluster has no CSIDriver object for a driver.
+    static let mountingDrivers: Set<String> = [
+        "nfs.csi.k8s.io", "smb.csi.k8s.io", "efs.csi.aws.com", "file.csi.azure.com", "filestore.csi.storage.gke.io",
+    ]
+
+    /// The new volume that the replacement pod gets for an ephemeral claim. The volume can be created in any topology
+    /// that the StorageClass allows.
+    private func replacementVolume(like claim: PersistentVolumeClaim) -> Volume {
+        let storageClass = storageClass(of: claim)
+        var volume = Volume(
+            claim: claim.id,
+            binding: .waitsForPod,
+            nodeAffinity: storageClass?.allowedTopologies ?? [],
+            driver: volumes[claim.volume].map(\.driver) ?? storageClass?.driver
+        )
+        volume.requiredCapacity = requiredCapacity(for: claim)
+        return volume
+    }
+
+    /// The binding state of a PersistentVolumeClaim. Two special cases count as unbound: the claim's volume is gone, or
+    /// the claim was deleted before it was bound. An unbound claim keeps new pods Pending.
+    private func binding(of claim: PersistentVolumeClaim) -> Volume.Binding {
+        if claim.isBound {
+            let isGone = !volumes.isEmpty && volumes[claim.volume] == nil
+            return isGone ? .unbound : .bound(volume: claim.volume)
+        }
+        if claim.isTerminating { return .unbound }
+        return claim.volume.isEmpty && storageClass(of: claim)?.waitsForPod ?? false ? .waitsForPod : .unbound
+    }
+
+    func storageClass(of claim: PersistentVolumeClaim) -> StorageClass? {
+        guard let name = claim.storageClass else { return classes.values.first(where: \.isDefault) }
+        return classes[name]
+    }
+}

@@ -1,0 +1,52 @@
+import ArgumentParser
+import ClusterModel
+import Execution
+import Planning
+import RemoteAgent
+
+struct WorkOrderBundleCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "bundle",
+        abstract: "Packs a signed order and its files into one archive.",
+        discussion: """
+            The bundle holds the files that the playbook uploads to the nodes, for example packages and images, or the \
+            new program of the agent. The agent compares each with its digest in the signed order, and uploads it to \
+            all nodes before the first drain.
+
+              evenkeel bundle 42.order --file 42.bundle
+
+            A bundle is a tar archive; `tar --list --file 42.bundle` shows what is inside.
+            """
+    )
+
+    @Argument(help: "The signed order.", completion: .file())
+    var file: String
+
+    @Option(name: [.customLong("file"), .customShort("o")], help: "The file to write; its name must end in .bundle.")
+    var output: String
+
+    func run() async throws {
+        try await CommandErrorHandler.reporting {
+            guard output.hasSuffix(".bundle") else {
+                throw CommandError("--file \(output): must end in .bundle, or the agent skips it", code: .usage)
+            }
+            let source = try WorkOrderFile(file)
+            let order = try source.order()
+            if source.text.signatures.isEmpty {
+                throw CommandError(
+                    "\(file): is not signed: run `evenkeel order sign \(ShellCommandText.quoted(file)) --key KEY` first"
+                )
+            }
+            let files = order.allFiles
+            if files.isEmpty { Console.printNote("evenkeel: \(file): has no files, so you can also carry it as it is") }
+            let folder = try order.plan.map { try LoadedPlan(text: $0, named: file).plan.playbook?.uploadFolder }
+            let sources = files.map {
+                ($0, $0.path.hasPrefix("/") ? $0.path : "\(folder.flatMap(\.self) ?? ".")/\($0.path)")
+            }
+            let bytes = files.reduce(0) { $0 + $1.bytes }
+            if bytes > 100 << 20 { Console.printNote("evenkeel: writing \(ByteCount.text(UInt64(bytes)))") }
+            try WorkOrderBundle(path: output).write(source.text.fileContents, sources)
+            Console.printResult("\(output): order \(order.serial) with \(files.count.counted("file"))")
+        }
+    }
+}

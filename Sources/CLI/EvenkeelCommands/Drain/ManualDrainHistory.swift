@@ -1,0 +1,64 @@
+import ClusterModel
+import Foundation
+import Planning
+import Reporting
+import Rollout
+import Storage
+import Support
+
+/// Reads the drains that users started by hand on this computer, to find nodes that a user may have forgotten to
+/// uncordon.
+enum ManualDrainHistory {
+    /// A node that a user has drained, and that Evenkeel has not uncordoned since.
+    struct CordonedNode: Hashable, Sendable {
+        var node: String
+        /// The user who drained or cordoned the node, as `USER@HOST`.
+        var who: String
+        var at: Instant
+        /// False if the node was only cordoned.
+        var wasDrained = true
+    }
+
+    /// The maximum number of recorded drains to read, starting with the newest. Older drains are ignored.
+    private static let maxRecords = 50
+
+    /// Returns the nodes that users have drained or cordoned by hand, and that Evenkeel has not uncordoned since.
+    ///
+    /// - Parameter journal: the path of the cluster's journal of runs. The journal of manual drains is in the same
+    ///   folder.
+    static func cordoned(beside journal: String) async -> [CordonedNode] {
+        let file = StateFolder.drains(beside: journal)
+        guard FileManager.default.fileExists(atPath: file),
+            let drains = tryOrLog({ try SQLiteJournal.openForReading(path: file) })
+        else { return [] }
+        return await openDrains(in: drains).map { node, record, wasDrained in
+            CordonedNode(node: node, who: record.startedBy, at: record.startedAt, wasDrained: wasDrained)
+        }
+    }
+
+    /// Records in the journal of manual drains that the nodes were uncordoned.
+    static func recordUncordon(of nodes: [String], at now: Instant, beside journal: String) async throws {
+        let file = StateFolder.drains(beside: journal)
+        guard FileManager.default.fileExists(atPath: file) else { return }
+        let drains = try SQLiteJournal.open(path: file)
+        for (node, record, _) in await openDrains(in: drains) where nodes.contains(node) {
+            try await drains.record(.uncordoned(node: node), run: record.id, at: now)
+        }
+    }
+
+    /// Returns the latest drain of each node, if that drain has left the node cordoned.
+    private static func openDrains(
+        in drains: SQLiteJournal
+    ) async -> [(node: String, record: RunMetadata, wasDrained: Bool)] {
+        var seen: Set<String> = []
+        var open: [(String, RunMetadata, Bool)] = []
+        for record in (await tryOrLog({ try await drains.runs() }) ?? []).prefix(maxRecords) {
+            guard let history = await tryOrLog({ try await RunHistory.read(record, from: drains, isLast: false) }),
+                let node = history.plan.waves.first?.nodes.first, seen.insert(node).inserted,
+                history.stateMachine.cordonedNodes.contains(node)
+            else { continue }
+            open.append((node, record, !history.events.isCordonOnly))
+        }
+        return open
+    }
+}

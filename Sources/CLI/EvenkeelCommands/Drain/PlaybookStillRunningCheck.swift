@@ -1,0 +1,61 @@
+import BackendAPI
+import ClusterModel
+import Config
+import Execution
+import NIOPosix
+import NodeAccess
+import Support
+
+/// Checks whether a playbook step is still executing on a node. `evenkeel uncordon` makes this check before it
+/// uncordons the node.
+struct PlaybookStillRunningCheck: Sendable {
+    private let access: SSHAccessResolver
+    private let become: SSHSettings.PrivilegeEscalation
+    private let sudoPassword: String?
+
+    /// The timeout for asking the node over SSH whether a playbook step is executing. Without a timeout, an unreachable
+    /// node could not be uncordoned.
+    private static let timeout: Duration = .seconds(10)
+
+    /// Creates the check, which logs in to nodes over SSH.
+    ///
+    /// - Parameter sudoPassword: nil if sudo needs no password.
+    init(_ access: SSHAccessResolver, become: SSHSettings.PrivilegeEscalation, sudoPassword: String?) {
+        (self.access, self.become, self.sudoPassword) = (access, become, sudoPassword)
+    }
+
+    /// Asks the node over SSH which playbook script is executing on it. Returns nil if no script is executing. If the
+    /// node cannot be asked, prints the error and returns nil.
+    func script(on node: Node) async -> RunningScript? {
+        var access = access
+        let target = access.target(of: node)
+        do {
+            var options = try await access.options()
+            (options.usesSudo, options.sudoPassword) = (become == .sudo, sudoPassword)
+            let shell = SSHNodeShell(options, time: MonotonicWallClock(), on: MultiThreadedEventLoopGroup.singleton)
+            let outcome = await Self.outcome {
+                try await shell.runningScript(like: PlaybookStep(name: "look"), on: target, terminate: false)
+            }
+            await shell.close()
+            return try outcome.get()
+        } catch {
+            Console.printNote("evenkeel: \(node.name): it is unknown whether a step is still running there: \(error)")
+            return nil
+        }
+    }
+
+    private static func outcome(
+        _ body: @escaping @Sendable () async throws -> RunningScript?
+    ) async -> Result<RunningScript?, any Error> {
+        await withTaskGroup(of: Result<RunningScript?, any Error>.self) { group in
+            group.addTask { do { return .success(try await body()) } catch { return .failure(error) } }
+            group.addTask {
+                let time = MonotonicWallClock()
+                try? await time.sleep(until: time.now + timeout)
+                return .failure(ClusterAPIError.unreachable("no answer in \(DurationFormatter.text(timeout))"))
+            }
+            defer { group.cancelAll() }
+            return await group.next() ?? .success(nil)
+        }
+    }
+}

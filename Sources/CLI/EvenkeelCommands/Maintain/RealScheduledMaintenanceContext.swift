@@ -1,0 +1,149 @@
+import BackendAPI
+import Config
+import Execution
+import Planning
+import RemoteAgent
+import Rollout
+import Storage
+import Support
+import Synchronization
+
+/// Gives unattended maintenance access to the real settings file, state folder and cluster.
+final class RealScheduledMaintenanceContext: ScheduledMaintenanceContext {
+    private struct State {
+        /// The last settings that could be read. If the settings file becomes unreadable, these settings still say
+        /// which hooks (webhooks or commands) to notify.
+        var settings: Settings
+        /// The records of unattended maintenance as they are stored in the cluster, by record name.
+        var stored: [String: String] = [:]
+        /// The records of unattended maintenance as this process has written them to the state folder, by record name.
+        var written: [String: String] = [:]
+    }
+
+    private let options: ClusterOptions
+    private let cluster: ClusterIdentity
+    private let folder: String
+    private let state: Mutex<State>
+
+    /// Creates the context for one cluster.
+    ///
+    /// - Parameter folder: the folder in which runs are recorded.
+    init(_ options: ClusterOptions, _ settings: Settings, cluster: ClusterIdentity, state folder: String) {
+        (self.options, self.cluster, self.folder) = (options, cluster, folder)
+        state = Mutex(State(settings: settings))
+    }
+
+    var files: MaintenanceStateFiles { MaintenanceStateFiles(in: folder) }
+    private var lastSettings: Settings { state.withLock { $0.settings } }
+
+    func settings() throws -> Settings {
+        let settings = try options.settings()
+        state.withLock { $0.settings = settings }
+        return settings
+    }
+
+    func digest(of playbook: EmbeddedPlaybook) -> String { playbook.digest }
+
+    // MARK: Notices
+
+    private var hooks: UnattendedMaintenanceNotifier {
+        UnattendedMaintenanceNotifier(lastSettings, cluster: cluster.name, time: MonotonicWallClock()) {
+            Console.printNote($0)
+        }
+    }
+
+    func hooks(for event: String) -> [String] { hooks.keys(for: event) }
+    func deliver(_ notice: PendingHookNotification, to hook: String) async -> Bool {
+        await hooks.deliver(notice, to: hook)
+    }
+    func log(_ text: String) { Console.printNote("evenkeel: \(text)") }
+
+    // MARK: The last run
+
+    func lastRun() async throws -> RunResumeData? {
+        let journal = try StateFolder.file(state: folder, cluster: cluster)
+        let history = try await RunHistory.last(in: journal)
+        let local = history.map {
+            RunResumeData(summary: $0.summary, playbook: $0.plan.playbook, plan: $0.record.plan, isLocal: true)
+        }
+        if history?.process != nil { return local }
+        guard AgentCommandRunner.isInCluster else { return try await lastRunOutsideCluster(local) }
+        return try await options.withBackend(lastSettings) { backend in
+            guard let copy = try await Self.sharedRunState(in: backend) else { return local }
+            let lock = try await backend.lock()
+            let isLeased = lock.map { !$0.isExpired && $0.holder.hasPrefix("\(copy.run.id) ") } ?? false
+            let remote = try Self.run(of: copy, isActive: isLeased)
+            guard let history, history.record.startedAt >= copy.run.startedAt else { return remote }
+            if history.record.id != copy.run.id { return local }
+            // The run has two records: the local journal, and a copy in the cluster. Find out whether this Evenkeel pod
+            // wrote both. If so, prefer the journal: it is always written first, so it is at least as new as the copy.
+            let isOwn = copy.isWritten(by: "\(copy.run.id) \(CurrentUser.holder(journal: journal))")
+            return isOwn && history.sessions.count >= remote.summary.sessionCount ? local : remote
+        }
+    }
+
+    /// Returns the last run that is recorded on this computer. The run is reported as finished if another computer has
+    /// taken it over and ended it.
+    private func lastRunOutsideCluster(_ local: RunResumeData?) async throws -> RunResumeData? {
+        guard var run = local, !run.summary.isOver else { return local }
+        let copy = try await options.withBackend(lastSettings) { try await Self.sharedRunState(in: $0) }
+        if copy?.endedRuns.contains(run.summary.id) == true { run.summary.state = .finished }
+        return run
+    }
+
+    /// Returns the run state that is stored in the cluster. Nil if there is none, or if access is denied.
+    private static func sharedRunState(in backend: any ClusterBackend) async throws -> SharedRunState? {
+        do {
+            guard let stored = try await backend.store?.loadRunState() else { return nil }
+            do { return try SharedRunState(text: stored.text) } catch {
+                DebugLog.dropped(error)
+                throw ExecutionError.unreadableCopy
+            }
+        } catch ClusterAPIError.denied {
+            return nil
+        }
+    }
+
+    private static func run(of copy: SharedRunState, isActive: Bool) throws -> RunResumeData {
+        var history = RunHistory(copy.run, try LoadedPlan(of: copy.run).plan)
+        history.add(copy.replayEvents)
+        let summary = UnattendedRunSummary(id: copy.run.id, history.events, history.stateMachine, isRunning: isActive)
+        return RunResumeData(summary: summary, playbook: history.plan.playbook, plan: copy.run.plan, isLocal: false)
+    }
+
+    // MARK: Records
+
+    func record(named name: String) async throws -> String? {
+        if let data = try UserInputFile.contents(of: "\(files.folder)/\(name)") {
+            return String(decoding: data, as: UTF8.self)
+        }
+        guard AgentCommandRunner.isInCluster else { return nil }
+        do {
+            return try await options.withBackend(lastSettings) {
+                try await $0.maintenanceRecords?.maintenanceRecord(named: name)
+            }
+        } catch ClusterAPIError.denied {
+            // The user may not read the run state in the cluster. Ignore this error here. A later attempt to write the
+            // run state fails too, and that failure is reported.
+            return nil
+        }
+    }
+
+    func store(_ text: String, named name: String) async throws {
+        if state.withLock({ $0.written[name] }) != text {
+            try files.write(text, to: "\(files.folder)/\(name)")
+            state.withLock { $0.written[name] = text }
+        }
+        guard AgentCommandRunner.isInCluster, state.withLock({ $0.stored[name] }) != text else { return }
+        do {
+            try await options.withBackend(lastSettings) {
+                try await $0.maintenanceRecords?.storeMaintenanceRecord(text, named: name)
+            }
+        } catch ClusterAPIError.denied(let reason) {
+            if state.withLock({ $0.stored.isEmpty }) {
+                log("a new pod will not know what this one has done: apply the present docs/rbac.yaml (\(reason))")
+            }
+        }
+        state.withLock { $0.stored[name] = text }
+    }
+}

@@ -1,0 +1,138 @@
+import ArgumentParser
+import ClusterModel
+import Execution
+import Foundation
+import Planning
+import RemoteAgent
+import Reporting
+
+struct WorkOrderCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "order",
+        abstract: "Writes and signs orders for a closed site.",
+        discussion: """
+            An order is one file: a plan with its playbook, for one cluster, with a serial number and an expiry date. \
+            `evenkeel agent` at the site follows it if enough people have signed it.
+
+              evenkeel order make plan.json --reports reports/customer-a --file 42.order
+              evenkeel order sign 42.order --key ~/.ssh/id_ed25519
+              evenkeel order show 42.order
+            """,
+        subcommands: [
+            WorkOrderMakeCommand.self, WorkOrderSignCommand.self, WorkOrderVerifyCommand.self,
+            WorkOrderShowCommand.self,
+        ]
+    )
+}
+
+struct WorkOrderSignCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "sign",
+        abstract: "Adds your signature to an order.",
+        discussion: """
+            Uses an SSH key, also one in an agent or on a hardware token (in that case, give the public key file). \
+            Several people can sign the same file.
+
+              evenkeel order sign 42.order --key ~/.ssh/id_ed25519
+            """
+    )
+
+    @Argument(help: "The order.", completion: .file())
+    var file: String
+
+    @Option(help: "The file of your SSH key.", completion: .file())
+    var key: String
+
+    func run() async throws {
+        try await CommandErrorHandler.reporting {
+            var order = try WorkOrderFile(file)
+            _ = try order.order()
+            order.text = try await WorkOrderSignatures.sign(order.text, as: .order, with: key)
+            try order.write()
+            Console.printResult("\(file): has \(order.text.signatures.count.counted("signature"))")
+        }
+    }
+}
+
+struct WorkOrderVerifyCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "verify",
+        abstract: "Says who has signed an order.",
+        discussion: """
+              evenkeel order verify 42.order --signers allowed_signers --approvals 2
+
+            Exit codes: 0 enough people have signed, 1 not enough.
+            """
+    )
+
+    @Argument(help: "The order.", completion: .file())
+    var file: String
+
+    @Option(
+        help: "The file that lists who may sign, in the ALLOWED SIGNERS format of ssh-keygen(1).",
+        completion: .file()
+    )
+    var signers: String
+
+    @Option(help: ArgumentHelp("How many signatures are required.", valueName: "count"))
+    var approvals = 1
+
+    func run() async throws {
+        try await CommandErrorHandler.reporting {
+            let order = try WorkOrderFile(file)
+            _ = try order.order()
+            let names = try await WorkOrderSignatures.signers(of: order.text, as: .order, allowed: signers)
+            let signersText = names.isEmpty ? "no allowed signer" : names.joined(separator: ", ")
+            Console.printResult("\(file): signed by \(signersText)")
+            if names.count < approvals {
+                let doubt = WorkOrderSignatures.patternSignerHint(about: names)
+                throw CommandError("\(file): \(names.count) of \(approvals) signatures\(doubt)")
+            }
+        }
+    }
+}
+
+struct WorkOrderShowCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "show",
+        abstract: "Shows what an order says, with every script that it runs.",
+        discussion: "  evenkeel order show 42.order"
+    )
+
+    @Argument(help: "The order.", completion: .file())
+    var file: String
+
+    func run() async throws {
+        try await CommandErrorHandler.reporting {
+            let order = try WorkOrderFile(file).order()
+            var lines = ["Order \(order.serial): \(order.action.rawValue), for cluster \(order.cluster)"]
+            if let note = order.note { lines.append(note) }
+            lines.append("From \(order.notBefore.map { "\($0)" } ?? "now") on, \(order.validityText)")
+            if let text = order.plan {
+                let plan = try LoadedPlan(text: text, named: file).plan
+                lines += Self.lines(plan)
+            }
+            if let standingOrder = order.standing {
+                lines += ["In each window:", ""]
+                lines += standingOrder.settings.split(separator: "\n").map { "    \($0)" } + [""]
+                lines += try standingOrder.playbooks(named: file).flatMap { PlaybookListing($0).lines }
+            }
+            for file in order.allFiles {
+                lines.append("File \(file.path), \(ByteCount.text(UInt64(file.bytes))), SHA-256 \(file.sha256)")
+            }
+            Console.printResult(lines.joined(separator: "\n"))
+        }
+    }
+
+    /// Lists the plan's waves and its full playbook, for review before the user signs an order (an instruction for a
+    /// remote Evenkeel agent). Nothing is left out, because the signature approves everything.
+    private static func lines(_ plan: Plan) -> [String] {
+        let size = "\(plan.nodes.count.counted("node")) in \(plan.waves.count.counted("wave"))"
+        var lines = ["\(plan.request.title), \(size)"]
+        lines += plan.waves.map { "  wave \($0.number): \($0.nodes.joined(separator: ", "))" }
+        guard let playbook = plan.playbook else { return lines }
+        return lines + PlaybookListing(playbook).lines
+    }
+}
+
+extension WorkOrder.Action: ExpressibleByArgument {}

@@ -1,0 +1,84 @@
+import ClusterModel
+import Config
+import Execution
+import NodeAccess
+import Planning
+
+/// The checks of `plan --ssh`: logs in to every node, and runs the playbook's preflight checks on it.
+struct SSHPreflightChecks: Sendable {
+    private let access: SSHAccessResolver
+    private let become: SSHSettings.PrivilegeEscalation
+    private let sudoPassword: String?
+    private let asksNeeded: Bool
+
+    /// Creates the checks, without running them.
+    ///
+    /// - Parameter asksNeeded: true to first run the playbook's `needed` script, which finds nodes that need no
+    ///   maintenance. False if that script has already run.
+    init(_ access: SSHAccessResolver, become: SSHSettings.PrivilegeEscalation, sudoPassword: String?, asksNeeded: Bool)
+    {
+        (self.access, self.become, self.sudoPassword, self.asksNeeded) = (access, become, sudoPassword, asksNeeded)
+    }
+
+    /// Runs the preflight checks on the selected nodes. Also checks nodes that the plan leaves out because of other
+    /// problems, so that the user sees all problems at once.
+    ///
+    /// - Parameters:
+    ///   - draft: a preliminary plan, made without these checks. It shows which control-plane node is maintained first.
+    ///   - playbook: if nil, only the SSH login and sudo are checked.
+    func check(_ draft: Plan, _ playbook: ChosenPlaybook?, in cluster: Cluster) async throws -> MachinePreflightFindings
+    {
+        var everything = draft
+        everything.waves = Self.waves(of: draft, in: cluster)
+        let login = Playbook(
+            name: "login",
+            stages: [StepsForNodeRoles(steps: [PlaybookStep(name: "login", run: "true")])]
+        )
+        let work = playbook?.work ?? PlaybookWithInputs(playbook: login, inputs: [:])
+        let machines = try await SSHAccessForPlan(
+            everything,
+            work,
+            in: cluster,
+            access,
+            become: become,
+            sudoPassword: sudoPassword
+        )
+        let shell = machines.shell()
+        let loginFailures = try await machines.loginFailures(through: shell)
+        var results = try await machines.preflight(
+            of: Set(everything.nodes).subtracting(loginFailures.keys),
+            in: everything.waves,
+            through: shell,
+            asksNeeded: asksNeeded,
+            keepsUploads: false
+        )
+        await shell.close()
+        for (node, reason) in loginFailures {
+            let fix = "correct the login, then plan again; `evenkeel doctor --ssh` tests it"
+            results[node] = PlaybookPreflightResult(
+                .init(.unknown, code: "ssh", "the machine was not checked: \(reason)", fix: fix)
+            )
+        }
+        return MachinePreflightFindings(results, of: work.playbook, in: cluster)
+    }
+
+    /// Returns the nodes on which to run the preflight checks, as one wave for each version of the upgrade. Includes
+    /// every selected node that may be reachable, even if the preliminary plan `draft` leaves the node out.
+    private static func waves(of draft: Plan, in cluster: Cluster) -> [Wave] {
+        let planned = draft.nodes
+        let rank = Dictionary(uniqueKeysWithValues: zip(planned, 0...))
+        let hops =
+            UpgradePath(of: draft.request, in: cluster)?.hops.map { (Optional($0.version), $0.nodes) }
+            ?? [(nil, cluster.nodes.filter(draft.request.includes).map(\.name))]
+        return hops.enumerated().map { index, hop in
+            // Check every Ready node. Check a NotReady node only if the plan maintains it and returns it to service.
+            // Other NotReady nodes need no check: a finding already blocks them, or they are being replaced because
+            // their machine is dead.
+            let nodes = hop.1.filter {
+                cluster.node($0)?.ready == true || rank[$0] != nil && draft.request.returnsNodes
+            }
+            let ordered = nodes.sorted { (rank[$0] ?? planned.count, $0) < (rank[$1] ?? planned.count, $1) }
+            return Wave(number: index + 1, rounds: 0, nodes: ordered, moves: [], version: hop.0)
+        }
+    }
+}

@@ -1,0 +1,37 @@
+import ClusterModel
+import Planning
+import Reporting
+
+/// Lists the pods of a wave in eviction order, each with its target node. Also lists the PDBs that cover these
+/// evictions.
+struct WavePodMovesRenderer {
+    private let wave: Wave
+    /// The evicted pods that no controller recreates. The user has explicitly accepted that these pods are lost.
+    private let lost: Set<PodID>
+    private let terms: OrchestratorWording
+
+    /// Creates the renderer for one wave.
+    ///
+    /// - Parameter terms: the words that the orchestrator uses for pods and PDBs, such as "task" in Swarm.
+    init(_ wave: Wave, of plan: Plan, _ terms: OrchestratorWording) {
+        (self.wave, self.terms) = (wave, terms)
+        lost = Set(plan.findings.filter { $0.rule == .barePod }.compactMap(\.pod))
+    }
+
+    var lines: [String] {
+        var table = TextTable([.left(terms.pod.uppercased()), .left("FROM"), .left("TO")])
+        for move in wave.moves { table.add(["\(move.pod)", move.from, destination(move)].map { TextTable.Cell($0) }) }
+        let moves = table.render(color: false).split(separator: "\n").map { "  \($0)" }
+        let budgets = wave.budgets.map { use in
+            "  uses \(use.budget)\(use.isDefault ? " (default)" : ""): \(use.evictions) of \(use.allowed * wave.rounds), "
+                + "\(use.headroom(in: wave)) left"
+        }
+        return ["Wave \(wave.number): \(wave.nodes.joined(separator: ", "))"]
+            + (moves.isEmpty ? ["  no \(terms.pod) moves"] : moves) + budgets
+    }
+
+    private func destination(_ move: PlannedPodMove) -> String {
+        if move.to != move.from { return move.to }
+        return lost.contains(move.pod) ? "nowhere: nothing recreates it (waived)" : "waits for \(move.from)"
+    }
+}

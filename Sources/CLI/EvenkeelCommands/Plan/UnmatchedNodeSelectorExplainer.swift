@@ -1,0 +1,59 @@
+import ClusterModel
+import Config
+
+/// Explains why a label selector matches no node. The selector may be misspelt, or its node pool may be empty.
+struct UnmatchedNodeSelectorExplainer {
+    private let text: String
+    private let selector: LabelSelector
+    private let cluster: Cluster
+
+    /// The maximum number of labels or values that are suggested when a selector matches no node.
+    private static let maxSuggestions = 6
+
+    /// Creates the check for one label selector.
+    ///
+    /// - Parameter text: the selector as the user typed it.
+    init(text: String, selector: LabelSelector, cluster: Cluster) {
+        (self.text, self.selector, self.cluster) = (text, selector, cluster)
+    }
+
+    /// A message that the selector matches no node, with labels that the nodes do have. Nil if the selector matches at
+    /// least one node.
+    var note: String? {
+        if cluster.nodes.isEmpty || cluster.nodes.contains(where: { selector.matches($0.labels) }) { return nil }
+        return "--selector \(text): matches no node, so the plan is empty: \(hint)"
+    }
+
+    private var hint: String {
+        let labels = cluster.nodes.reduce(into: [String: Set<String>]()) { found, node in
+            for (key, value) in node.labels { found[key, default: []].insert(value) }
+        }
+        for requirement in selector.matchExpressions {
+            guard let values = labels[requirement.key] else {
+                return
+                    "no node has the label \(requirement.key); there are \(nearest(to: requirement.key, in: labels.keys.sorted()))"
+            }
+            if !cluster.nodes.contains(where: { requirement.matches($0.labels) }) {
+                let wanted = requirement.values.first ?? ""
+                return "the label \(requirement.key) has the values \(nearest(to: wanted, in: values.sorted()))"
+            }
+        }
+        return "each part of it matches some nodes, but no node matches all of them"
+    }
+
+    /// Lists the words that are most similar to `word`.
+    private func nearest(to word: String, in words: [String]) -> String {
+        let sorted = words.map { (distance($0, word), $0) }.sorted { $0 < $1 }.map(\.1)
+        let rest = sorted.count - Self.maxSuggestions
+        return sorted.prefix(Self.maxSuggestions).joined(separator: ", ") + (rest > 0 ? " and \(rest) more" : "")
+    }
+
+    /// Returns the edit distance between a node label and a word that the user typed. The label is also compared
+    /// without its domain prefix, such as `kubernetes.io/`, and the smaller distance is returned.
+    private func distance(_ label: String, _ word: String) -> Int {
+        min(
+            SpellingSuggestion.distance(label, word),
+            SpellingSuggestion.distance(String(label.split(separator: "/").last ?? ""), word)
+        )
+    }
+}

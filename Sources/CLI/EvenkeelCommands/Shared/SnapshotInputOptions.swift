@@ -1,0 +1,64 @@
+import ArgumentParser
+import BackendAPI
+import ClusterModel
+import Config
+import Storage
+
+/// Command-line options that read the cluster from snapshot files instead of the live API.
+struct SnapshotInputOptions: ParsableArguments {
+    @Option(
+        name: .customLong("snapshot"),
+        help:
+            "A snapshot in place of the live API: a file or folder of `kubectl get … -o json`, or - for standard input. May be given several times."
+    )
+    var cluster: [String] = []
+
+    @Option(
+        help: ArgumentHelp(
+            "The API server's version, if the snapshot does not contain it, as with a managed control plane.",
+            valueName: "version"
+        )
+    )
+    var serverVersion: String?
+
+    /// Returns the cluster, and the name under which its runs are recorded. If the cluster is read from snapshot files,
+    /// the name comes from the settings, and may be nil.
+    ///
+    /// - Parameter forUpgrade: whether to also fetch the data that only the upgrade checks need.
+    func read(
+        _ settings: Settings,
+        at clusterOptions: ClusterOptions,
+        forUpgrade: Bool = false
+    ) async throws -> (cluster: Cluster, name: ClusterIdentity?) {
+        let stated = try statedVersion()
+        if !cluster.isEmpty {
+            var loaded = try Cluster(snapshots: cluster, startsFirst: settings.policy.startFirst)
+            loaded.serverVersion = stated ?? loaded.serverVersion
+            return (loaded, settings.cluster.map { ClusterIdentity($0) })
+        }
+        return try await clusterOptions.withBackend(settings) { backend in
+            var cluster = try await backend.snapshot()
+            if forUpgrade, let found = try await backend.health?.preUpgradeFacts() {
+                cluster.upgradeCheckData.merge(found)
+            }
+            return (cluster, await ClusterIdentity(of: backend, settings))
+        }
+    }
+
+    func statedVersion() throws -> Version? {
+        guard let serverVersion else { return nil }
+        func refuse(_ why: String) -> CommandError {
+            CommandError("--server-version \(serverVersion): \(why)", code: .usage)
+        }
+        if cluster.isEmpty {
+            throw refuse("the API server reports its own version: remove this option, or add --snapshot")
+        }
+        guard let version = Version(serverVersion) else { throw refuse("is not a version: write it as 1.31.3") }
+        return version
+    }
+}
+
+extension ClusterOptions {
+    /// The name of the settings file, for messages.
+    var file: String { config ?? "evenkeel.yaml" }
+}

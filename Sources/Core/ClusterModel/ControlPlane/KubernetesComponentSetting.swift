@@ -1,0 +1,59 @@
+/// A command-line flag or configuration value of a Kubernetes component.
+package struct KubernetesComponentSetting: Hashable, Sendable {
+    /// For example `kube-apiserver`.
+    package var component: String
+    /// A flag such as `--feature-gates`, or a path in a configuration file, such as `memorySwap.swapBehavior`.
+    package var name: String
+    package var value: String
+    /// The node on which the argument is set. Nil if it applies to all nodes.
+    package var node: String?
+    /// The object or file that sets the argument. Nil for a command line.
+    package var source: String?
+
+    package init(component: String, name: String, value: String = "", node: String? = nil, source: String? = nil) {
+        (self.component, self.name, self.value, self.node, self.source) = (component, name, value, node, source)
+    }
+
+    /// The argument name for feature gates, also when a configuration file sets them.
+    package static let featureGates = "--feature-gates"
+    /// A node's cgroup version is stored as if it were an argument of the kubelet. This is the name of that argument.
+    package static let cgroupVersion = "cgroups"
+    /// The kubelet setting that refuses cgroup v1.
+    package static let failCgroupV1 = "failCgroupV1"
+
+    /// Parses a command line with the forms `--name=value`, `--name value` and `--name`.
+    package static func parse(
+        _ words: [String],
+        of component: String,
+        on node: String? = nil,
+        source: String? = nil
+    ) -> [KubernetesComponentSetting] {
+        var found: [KubernetesComponentSetting] = []
+        for word in words {
+            if word.hasPrefix("--") {
+                let parts = word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+                let value = parts.count > 1 ? parts[1] : ""
+                found.append(
+                    KubernetesComponentSetting(
+                        component: component,
+                        name: parts[0],
+                        value: value,
+                        node: node,
+                        source: source
+                    )
+                )
+            } else if let last = found.indices.last, found[last].value.isEmpty, !word.hasPrefix("-") {
+                found[last].value = word
+            }
+        }
+        return found
+    }
+
+    /// Splits a value such as `A=true,B=false` into names and values.
+    package var settings: [(name: String, value: String)] {
+        value.split(separator: ",").compactMap { pair in
+            let parts = pair.split(separator: "=", maxSplits: 1).map { String($0.drop { $0 == " " }) }
+            return parts.count == 2 ? (parts[0], parts[1]) : nil
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package import ClusterModel
+
+/// Checks whether the add-ons of a cluster support a Kubernetes minor version.
+package struct AddOnCompatibilityCheck: Sendable {
+    /// An add-on whose installed release is too old for the target Kubernetes minor version.
+    package struct OutdatedAddOn: Hashable, Sendable {
+        package var message: String
+        package var fix: String
+    }
+
+    /// By how many Kubernetes minor versions an add-on that a distribution ships may normally lag behind. Distributions
+    /// often ship an add-on release that officially supports only older Kubernetes versions. If the lag is larger,
+    /// Evenkeel assumes that the distribution does not upgrade the add-on.
+    private static let usualLagOfDistribution = 3
+
+    private var checked: [(running: RunningAddOn, row: AddOn)] = []
+    /// A short description of each recognized add-on.
+    private var recognised: [String] = []
+
+    /// Finds the cluster's add-ons in the compatibility table, and decides which of them must be checked.
+    ///
+    /// - Parameter isManaged: True if a provider manages the control plane, so that no node of the cluster runs an API
+    ///   server.
+    package init(_ cluster: Cluster, isManaged: Bool, table: AddOnTable = .standard) {
+        for running in cluster.upgradeCheckData.addOns.sorted(by: { $0.description < $1.description }) {
+            guard let row = table.byName[running.name], isManaged || row.bundled != true else { continue }
+            let limit = row.limit(of: running.release)
+            if let distribution = Self.distribution(upgrading: running, limit, in: cluster) {
+                recognised.append("\(running) (\(distribution.name) upgrades it)")
+            } else {
+                recognised.append(limit == .unlimited ? "\(running) (its makers state no limit)" : "\(running)")
+                checked.append((running, row))
+            }
+        }
+    }
+
+    private static func distribution(
+        upgrading addOn: RunningAddOn,
+        _ limit: AddOn.MaxKubernetesVersion,
+        in cluster: Cluster
+    ) -> KubernetesDistribution? {
+        guard let distribution = KubernetesDistribution.allCases.first(where: { $0.key == addOn.shippedBy }),
+            let present = cluster.nodes.compactMap(\.kubeletVersion).filter({ $0.distribution == distribution }).min()
+        else { return nil }
+        // Find the Kubernetes version that the cluster had at the start of the plan. In an upgrade through several
+        // minor versions, the planner simulates the new Kubernetes versions, but not new add-on releases. So the
+        // add-on's release must be compared with the original Kubernetes version.
+        let firstHop = cluster.upgradeCheckData.passedMinors.values.joined().min()
+        let start = min(present.minor, firstHop.map { $0 - 1 } ?? present.minor)
+        switch limit {
+        case .stated(let minor), .atMost(let minor, _):
+            return start - minor > usualLagOfDistribution ? nil : distribution
+        case .unlimited, .unknown: return distribution
+        }
+    }
+
+    /// Lists the recognized add-ons, so that the user can see which ones were checked.
+    package var summary: String {
+        recognised.isEmpty
+            ? "no add-on was recognised by its image, so none was checked"
+            : "add-ons recognised by their images: \(recognised.joined(separator: ", ")); other images were not checked"
+    }
+
+    package func tooOld(for minor: Int) -> [OutdatedAddOn] {
+        checked.compactMap { running, row in
+            let verb = row.tested == true ? "is tested by its makers with" : "supports"
+            let message: String
+            switch row.limit(of: running.release) {
+            case .stated(let newest) where newest < minor:
+                message = "\(running) \(verb) Kubernetes up to 1.\(newest)"
+            case .atMost(let newest, let later) where newest < minor:
+                message = "\(running) is older than \(later), which \(verb) Kubernetes only up to 1.\(newest)"
+            default: return nil
+            }
+            return OutdatedAddOn(message: message, fix: Self.fix(for: row, to: minor))
+        }
+    }
+
+    private static func fix(for row: AddOn, to minor: Int) -> String {
+        let upgrade = "upgrade \(row.name) first, to a release for the wanted version"
+        guard let advice = row.retired, let last = row.newestMinor else { return upgrade }
+        let retirement = "\(row.name) is retired, and its last release is for Kubernetes 1.\(last): \(advice)"
+        return last < minor ? retirement : "\(upgrade); \(retirement)"
+    }
+
+    /// Returns the add-ons that could not be checked. The compatibility table does not say whether they support this
+    /// Kubernetes minor version.
+    package func missedChecks(for minor: Int) -> [UpgradeCheckWithoutData] {
+        checked.compactMap { running, row in
+            switch row.limit(of: running.release) {
+            case .stated, .unlimited: return nil
+            case .atMost(let newest, _) where newest < minor: return nil
+            case .atMost, .unknown:
+                return UpgradeCheckWithoutData(
+                    "the add-on \(running)",
+                    because: running.release == nil
+                        ? "the tag of its image names no release" : "this Evenkeel does not know that release",
+                    fix: "see which Kubernetes its makers support: \(row.source)"
+                )
+            }
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package import ClusterModel
+
+/// A range for a duration, from best case to worst case, in seconds.
+package struct EstimatedDurationRange: Hashable, Sendable, Codable {
+    package var low: Double
+    package var high: Double
+
+    package init(low: Double, high: Double) {
+        self.low = low
+        self.high = high
+    }
+
+    static let zero = EstimatedDurationRange(low: 0, high: 0)
+
+    package static func + (left: EstimatedDurationRange, right: EstimatedDurationRange) -> EstimatedDurationRange {
+        EstimatedDurationRange(low: left.low + right.low, high: left.high + right.high)
+    }
+
+    static func * (range: EstimatedDurationRange, count: Int) -> EstimatedDurationRange {
+        EstimatedDurationRange(low: range.low * Double(count), high: range.high * Double(count))
+    }
+}
+
+/// The expected durations of the steps of a wave: defaults, or times measured in earlier runs.
+package struct WaveDurationEstimates: Hashable, Sendable {
+    /// The time of one round: pods are evicted, and their replacements become Ready.
+    package var round: EstimatedDurationRange
+    /// The time of the playbook on one node, including the reboot.
+    package var maintenance: EstimatedDurationRange
+    /// The time from the uncordon until the workloads are as healthy as before the drain.
+    package var recovery: EstimatedDurationRange
+    /// The timeout of a drain, in seconds.
+    package var drainTimeout: Double
+    /// The measured maintenance times of individual nodes.
+    package var maintenanceByNode: [String: EstimatedDurationRange]
+    /// True if a node may start before the previous wave is done, as with the policy setting `pace: eager`.
+    package var overlapsWaves = false
+
+    /// All times are in seconds. The defaults are 30 s to 3 min for a round of evictions, 2 to 10 min for maintenance,
+    /// and 10 s to 2 min for recovery.
+    package init(
+        round: EstimatedDurationRange = EstimatedDurationRange(low: 30, high: 180),
+        maintenance: EstimatedDurationRange = EstimatedDurationRange(low: 120, high: 600),
+        recovery: EstimatedDurationRange = EstimatedDurationRange(low: 10, high: 120),
+        maintenanceByNode: [String: EstimatedDurationRange] = [:],
+        drainTimeout: Double = 1800
+    ) {
+        self.drainTimeout = drainTimeout
+        self.round = round
+        self.maintenance = maintenance
+        self.recovery = recovery
+        self.maintenanceByNode = maintenanceByNode
+    }
+
+    /// The maximum number of rounds of evictions that fit into the drain timeout, if each round takes its worst-case
+    /// time. In one round, as many pods are evicted as the PDBs allow, and their replacements become Ready.
+    var maxRounds: Int { max(1, Int(min(drainTimeout / max(round.high, 1), 1000))) }
+
+    /// Estimates the duration of the whole run. A wave takes as long as its slowest node. A canary wave (a small first
+    /// wave) also adds the time for which it is observed.
+    package func estimate(of plan: Plan, in cluster: Cluster) -> EstimatedDurationRange {
+        let times = waves(of: plan, policy: plan.policy, in: cluster)
+        return overlapsWaves ? overlap(of: plan, lasting: times, in: cluster) : times.reduce(.zero) { $0 + $1 }
+    }
+
+    /// The duration of each wave, without the observation time that follows a canary wave (a small first wave).
+    package func waves(of plan: Plan, in cluster: Cluster) -> [EstimatedDurationRange] {
+        var policy = plan.policy
+        policy.canary = nil
+        return waves(of: plan, policy: policy, in: cluster)
+    }
+
+    private func waves(of plan: Plan, policy: MaintenancePolicy, in cluster: Cluster) -> [EstimatedDurationRange] {
+        let steps = steps(of: plan)
+        let slow = LongGracePeriods(in: cluster, drainLimit: drainTimeout)
+        return plan.waves.map { steps.estimate(of: $0, policy: policy, in: cluster, slow: slow) }
+    }
+
+    /// The estimated durations of the steps of a wave, adjusted for this plan. If the plan removes a node and has no
+    /// playbook, the maintenance step takes no time.
+    func steps(of plan: Plan) -> WaveDurationEstimates {
+        var steps = self
+        if plan.playbook == nil, !plan.request.returnsNodes {
+            steps.maintenance = .zero
+            steps.maintenanceByNode = [:]
+        }
+        return steps
+    }
+
+    func estimate(
+        of wave: Wave,
+        policy: MaintenancePolicy,
+        in cluster: Cluster,
+        slow: LongGracePeriods = LongGracePeriods()
+    ) -> EstimatedDurationRange {
+        let maintenanceTimes = wave.nodes.map(maintenance(of:))
+        let slowest = EstimatedDurationRange(
+            low: maintenanceTimes.map(\.low).max() ?? 0,
+            high: maintenanceTimes.map(\.high).max() ?? 0
+        )
+        let soak = wave.isCanary ? policy.canary?.soak.seconds ?? 0 : 0
+        return drain(of: wave, policy: policy, in: cluster, slow: slow) + slowest + recovery
+            + EstimatedDurationRange(low: soak, high: soak)
+    }
+
+    func maintenance(of node: String) -> EstimatedDurationRange { maintenanceByNode[node] ?? maintenance }
+
+    /// The time from the first eviction until the wave's nodes are empty.
+    func drain(
+        of wave: Wave,
+        policy: MaintenancePolicy,
+        in cluster: Cluster,
+        slow: LongGracePeriods
+    ) -> EstimatedDurationRange {
+        var round = round
+        round.high = max(round.high, wave.moves.lazy.compactMap { slow.byPod[$0.pod] }.max() ?? 0)
+        var drains = wave.moves.isEmpty ? .zero : round * wave.rounds
+        drains.high = max(drains.high, wave.nodes.lazy.compactMap { slow.terminatingByNode[$0] }.max() ?? 0)
+        return drains + jobs(of: wave, policy: policy, in: cluster)
+    }
+
+    /// How long the drain waits for Job pods to finish: zero at best, and the policy's whole Job timeout at worst.
+    private func jobs(of wave: Wave, policy: MaintenancePolicy, in cluster: Cluster) -> EstimatedDurationRange {
+        guard case .wait(let limit) = policy.jobs else { return .zero }
+        let hasJobs = wave.moves.contains { cluster.pod($0.pod)?.isBatch == true }
+        return EstimatedDurationRange(low: 0, high: hasJobs ? limit.seconds : 0)
+    }
+}
+
+/// The termination times, in seconds, of pods with a grace period above 30 seconds. Shorter grace periods are left out,
+/// because the estimated time for evicting a pod already includes 30 seconds.
+struct LongGracePeriods {
+    private(set) var byPod: [PodID: Double] = [:]
+    /// For each node: the longest grace period among its pods that are already terminating.
+    private(set) var terminatingByNode: [String: Double] = [:]
+
+    init() {}
+
+    /// Each grace period is capped at the drain timeout.
+    init(in cluster: Cluster, drainLimit: Double) {
+        let restarting = cluster.restartingMachines
+        for index in cluster.podIndices(whereTemplate: { $0.gracePeriod > 30 }) {
+            let (id, time) = (cluster.pods[index].id, min(Double(cluster.pods[index].gracePeriod), drainLimit))
+            // Skip the pod of a virtual machine that is live-migrated. The VM does not shut down, so its grace period
+            // does not matter.
+            if !cluster.pods[index].isVirtualMachine || restarting.contains(id) { byPod[id] = time }
+            guard cluster.pods[index].terminating, let node = cluster.pods[index].node else { continue }
+            terminatingByNode[node] = max(terminatingByNode[node] ?? 0, time)
+        }
+    }
+}

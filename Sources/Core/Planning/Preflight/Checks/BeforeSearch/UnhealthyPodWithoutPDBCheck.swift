@@ -1,0 +1,33 @@
+import ClusterModel
+
+/// Warns about workloads that have an unhealthy pod and no PDB. Evenkeel still evicts the healthy pods of such a
+/// workload, one at a time.
+struct UnhealthyPodWithoutPDBCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        if !context.ledger.limits.contains(where: { $0.unhealthyPod != nil }) { return result }
+        var limits: Set<Int> = []
+        for pod in nodes.flatMap({ context.indexed.evictablePods[$0] }) {
+            context.ledger.forEachLimit(of: pod) { limits.insert($0) }
+        }
+        for limit in limits.sorted().map({ context.ledger.limits[$0] }) {
+            guard let pod = limit.unhealthyPod.map({ cluster.pods[$0] }) else { continue }
+            result.add(
+                Finding(
+                    rule: .brokenPod,
+                    severity: .warning,
+                    pod: pod.id,
+                    workload: pod.workload,
+                    message:
+                        "\(limit.name) has \(limit.healthy) of \(limit.expected) \(wording.pod)s healthy, as \(pod.id) is not Ready: "
+                        + "its healthy ones leave one at a time all the same",
+                    fix: "repair \(pod.id) first, or accept that fewer are healthy for a short time"
+                )
+            )
+        }
+        return result
+    }
+}

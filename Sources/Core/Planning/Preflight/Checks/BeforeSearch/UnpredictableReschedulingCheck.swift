@@ -1,0 +1,166 @@
+import ClusterModel
+
+/// Reports pods for which Evenkeel cannot predict where, or whether, their replacement pods will run.
+struct UnpredictableReschedulingCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    private typealias Advice = (message: LocalizableMessage, fix: LocalizableMessage)
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        var pods: [EvictionRisk: [Int]] = [:]
+        // For each eviction risk: the affected pods, by node. Grouping them in advance is faster, because one risk,
+        // such as a quota, may affect all pods of a large cluster.
+        var podsByNode: [EvictionRisk: [Int: [Int]]] = [:]
+        let risks = EvictionRiskFinder(cluster)
+        for node in nodes {
+            for pod in context.indexed.evictablePods[node]
+            where !context.indexed.flags[pod].contains(.bare)
+                && (context.indexed.flags[pod].contains(.evictionRisks) || !risks.hasOnlySpecRisks)
+            {
+                for risk in risks.risks(of: context.indexed.pod(pod))
+                where context.waivers.policy.jobs.considers(risk, of: context.indexed.pod(pod)) {
+                    pods[risk, default: []].append(pod)
+                    podsByNode[risk, default: [:]][node, default: []].append(pod)
+                }
+            }
+        }
+        for (risk, pods) in pods.sorted(by: { ($0.value[0], "\($0.key)") < ($1.value[0], "\($1.key)") }) {
+            let advice = advice(on: risk, pods)
+            if risk.preventsProof {
+                for (node, podsOnNode) in podsByNode[risk, default: [:]].sorted(by: { $0.key < $1.key }) {
+                    result.obstacles += obstacles(for: risk, of: podsOnNode, on: node, advice)
+                }
+            } else {
+                let first = context.indexed.pod(pods[0]).id
+                result.add(
+                    Finding(
+                        rule: risk.rule,
+                        severity: risk.severity,
+                        pod: first,
+                        message: advice.message,
+                        fix: advice.fix
+                    )
+                )
+            }
+        }
+        return result
+    }
+
+    /// Creates up to two blocking findings about this risk on the node. One covers the pods for which the user has
+    /// accepted the risk with a waiver. The other covers the remaining pods.
+    private func obstacles(
+        for risk: EvictionRisk,
+        of pods: [Int],
+        on node: Int,
+        _ advice: Advice
+    ) -> [DrainObstacle] {
+        let waived = pods.filter { pod in
+            context.waivers.matchingWaiver(
+                for: risk.rule,
+                risk.subjects(of: context.indexed.pod(pod), on: nodeName(node))
+            )
+                != nil
+        }
+        let unwaived = waived.isEmpty ? pods : pods.filter { !waived.contains($0) }
+        return [unwaived, waived].compactMap { group in
+            guard let first = group.first else { return nil }
+            let pod = context.indexed.pod(first).id
+            let subjects = risk.subjects(of: context.indexed.pod(first), on: nodeName(node))
+            let others: LocalizableMessage =
+                group.count == 1 ? "" : " and \(group.count - 1, "other \(wording.pod)") on \(nodeName(node))"
+            return DrainObstacle(
+                node: node,
+                rule: risk.rule,
+                pod: pod,
+                subjects: subjects,
+                message: "\(pod)\(others): \(advice.message)",
+                fix: advice.fix
+            )
+        }
+    }
+
+    /// Returns the message that describes this eviction risk, and the advice for the user.
+    ///
+    /// - Parameter pods: All pods with this risk, on any node.
+    private func advice(on risk: EvictionRisk, _ pods: [Int]) -> Advice {
+        let first = context.indexed.pod(pods[0]).id
+        switch risk {
+        case .unknownField(let field):
+            return (
+                "this version of Evenkeel does not know the field \(field) of the \(wording.pod)'s spec (used by "
+                    + "\(pods.count, wording.pod) in all): it may decide where the \(wording.pod) can run",
+                "use a newer Evenkeel, or waive the field if it has no say in scheduling: --waive \"unknown-field \(field) …\""
+            )
+        case .gate(let gate):
+            return (
+                "the template has the scheduling gate \(gate): the new pod stays Pending until somebody removes the gate",
+                "waive the gate if a controller removes it: --waive \"scheduling-gate \(gate) …\""
+            )
+        case .devices(let reason):
+            return (
+                "the pod claims devices that Evenkeel cannot count: \(reason)",
+                !cluster.devices.areKnown
+                    ? "take resourceclaims,resourceclaimtemplates,resourceslices,deviceclasses into the snapshot as well"
+                    : "make sure that another node has such devices free, and waive it"
+            )
+        case .scheduler(EvictionRisk.gkeScheduler):
+            return (
+                "\(pods.count, "pod"), such as \(first), \(pods.count == 1 ? "is" : "are") placed by GKE's own "
+                    + "scheduler, which prefers full nodes",
+                "nothing to do"
+            )
+        case .scheduler(let scheduler):
+            return (
+                "\(pods.count, "pod"), such as \(first), \(pods.count == 1 ? "is" : "are") placed by the scheduler "
+                    + "\(scheduler), whose own rules are not known here",
+                "make sure that \(scheduler) keeps no stricter rules than the default scheduler"
+            )
+        case .group(let group):
+            let size = cluster.pods.count { !$0.isFinished && $0.evictionRisks.contains(risk) }
+            return (
+                "\(first) belongs to the group \(group): if it is evicted, all \(size, "pod") of the group may stop",
+                "let the work save its state first, or choose a quiet time for it"
+            )
+        case .revision(let workload):
+            return (
+                "\(pods.count, "pod") of \(workload), such as \(first), \(pods.count == 1 ? "comes" : "come") back in "
+                    + "another revision than now: the drain updates \(pods.count == 1 ? "it" : "them")",
+                "let the StatefulSet update its pods first, or make sure that the update may happen now"
+            )
+        case .forbidden(let why, let fix), .immovable(let why, let fix): return (why, fix)
+        }
+    }
+}
+
+extension EvictionRisk {
+    fileprivate var rule: Finding.Rule {
+        switch self {
+        case .unknownField: .unknownField
+        case .gate: .schedulingGate
+        case .devices: .uncountedDevices
+        case .scheduler: .otherScheduler
+        case .group: .podGroup
+        case .revision: .newRevision
+        case .forbidden, .immovable: .evictionForbidden
+        }
+    }
+
+    /// The severity of an eviction risk that does not block a node. The use of GKE's own scheduler is only a note,
+    /// because users cannot check the rules of that scheduler.
+    fileprivate var severity: Finding.Severity { self == .scheduler(EvictionRisk.gkeScheduler) ? .note : .warning }
+
+    /// Returns the names, such as the pod's or its workload's, that the user can give in a waiver to accept this risk.
+    /// Empty if the risk cannot be accepted.
+    fileprivate func subjects(of pod: Pod, on node: String) -> [String] {
+        switch self {
+        case .unknownField(let name), .gate(let name), .scheduler(let name): [name] + pod.waiverSubjects
+        case .devices: pod.waiverSubjects
+        case .forbidden: pod.waiverSubjects + [node]
+        case .immovable: []
+        case .group(let group): ["\(group)"] + pod.waiverSubjects
+        case .revision: pod.waiverSubjects
+        }
+    }
+}

@@ -1,0 +1,80 @@
+import ClusterModel
+
+/// Explains why a pod's volumes allow no other node. The explanation is nil if the volumes are not the cause.
+struct VolumePinningDiagnosis {
+    let explanation: (why: LocalizableMessage, fix: LocalizableMessage)?
+
+    init(_ indexed: IndexedCluster, _ pod: Pod, on index: Int) {
+        explanation = Self.explain(indexed, pod, on: index)
+    }
+
+    private static func explain(
+        _ indexed: IndexedCluster,
+        _ pod: Pod,
+        on index: Int
+    ) -> (LocalizableMessage, LocalizableMessage)? {
+        if pod.claims.isEmpty { return nil }
+        switch VolumeClaimCheck(indexed.cluster).problem(of: pod) {
+        case .missing(let claim):
+            return ("its claim \(claim) does not exist", "create the claim \(claim), or take it out of the pod")
+        case .unbound(let claim):
+            return ("its claim \(claim) is not bound to a volume", "look at the events of claim \(claim)")
+        case .inUse(let claim):
+            return (
+                "its claim \(claim) is for one pod only, and another pod uses it",
+                "let only one pod use \(claim), or give it the access mode ReadWriteMany"
+            )
+        case nil: break
+        }
+        let nodes = indexed.cluster.nodes
+        let requirements = SchedulingRequirements(of: pod)
+        let others = nodes.indices.filter {
+            $0 != index && indexed.isSchedulable[$0] && requirements.areMet(by: nodes[$0])
+        }
+        let volumes = indexed.cluster.volumes(of: pod)
+        guard !others.isEmpty,
+            let tied = volumes.first(where: { volume in !others.contains { volume.allows(nodes[$0]) } })
+        else { return nil }
+        if tied.isLocal {
+            return (
+                "\(indexed.cluster.wording.volume) \(tied.claim) lies on \(nodes[index].name) itself, and none of "
+                    + "\(others.count, "other node") reaches it",
+                localVolumeFix(tied.claim, indexed, pod, on: nodes[index].name)
+            )
+        }
+        if tied.binding == .waitsForPod {
+            return (
+                "its StorageClass makes the new volume for claim \(tied.claim) on none of "
+                    + "\(others.count, "other node") it may run on",
+                "add a node where the StorageClass makes volumes, or allow it more places"
+            )
+        }
+        return (
+            "\(indexed.cluster.wording.volume) \(tied.claim) can be reached from none of "
+                + "\(others.count, "other node") it may run on",
+            "add a node where the volume can be reached, or move its data"
+        )
+    }
+
+    /// The advice for a pod with a local volume. If the node is removed permanently, the volume is lost. Other pods of
+    /// the workload may have the same data on their own volumes. The advice is then to let a new pod copy the data from
+    /// those pods.
+    private static func localVolumeFix(
+        _ claim: ClaimID,
+        _ indexed: IndexedCluster,
+        _ pod: Pod,
+        on node: String
+    ) -> LocalizableMessage {
+        let hasSiblings = indexed.cluster.pods.contains { other in
+            other.id != pod.id && other.id.namespace == pod.id.namespace && other.owner == pod.owner
+                && !other.isFinished && !other.claims.isEmpty && !other.claims.contains(claim.name)
+        }
+        guard !indexed.letsPodsWait, let owner = pod.owner, hasSiblings else {
+            return "move the data to a volume that other nodes reach"
+        }
+        return
+            "if the other pods of \(owner.kind) \(owner.name) have the same data, cordon \(node) and run `kubectl -n "
+            + "\(claim.namespace) delete pvc/\(claim.name) pod/\(pod.id.name) --wait=false`: the next pod copies it to a new volume; "
+            + "if they do not, take a volume that other nodes reach"
+    }
+}

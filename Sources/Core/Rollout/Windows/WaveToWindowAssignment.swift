@@ -1,0 +1,39 @@
+package import ClusterModel
+
+/// Assigns the waves of a plan to the upcoming maintenance windows.
+package struct WaveToWindowAssignment: Hashable, Sendable {
+    package struct ScheduledWindow: Hashable, Sendable {
+        package var start: Instant
+        package var end: Instant
+        /// The numbers of the waves that fit into this window, in order.
+        package var waves: [Int]
+    }
+
+    package private(set) var openings: [ScheduledWindow] = []
+    /// The number of the first wave that fits into no window of the next two weeks. Nil if all waves fit.
+    package private(set) var firstOversizedWave: Int?
+
+    /// Assigns each wave to a maintenance window in which it can finish.
+    ///
+    /// - Parameters:
+    ///   - waves: for each wave, its maximum duration (`time`). `soak` is how long the run watches the cluster after
+    ///     that wave, before the next wave starts.
+    ///   - now: the start of the run.
+    package init(
+        _ schedule: MaintenanceWindowSchedule,
+        waves: [(number: Int, time: Duration, soak: Duration)],
+        from now: Instant
+    ) {
+        var free = now
+        for wave in waves {
+            guard let start = schedule.start(for: wave.time, from: free), let end = schedule.closing(after: start)
+            else {
+                firstOversizedWave = wave.number
+                return
+            }
+            if openings.last?.end != end { openings.append(ScheduledWindow(start: start, end: end, waves: [])) }
+            openings[openings.count - 1].waves.append(wave.number)
+            free = start + wave.time + wave.soak
+        }
+    }
+}

@@ -1,0 +1,54 @@
+import ClusterModel
+
+/// Parses the entries of `maintenance`.
+enum ScheduledMaintenanceSettingsReader {
+    static func all(_ node: YAMLValueWithLocation) -> [ScheduledMaintenanceSettings] {
+        var names: Set<String> = []
+        return (node.items(of: "entries with `playbook`") ?? []).compactMap { node in
+            guard let entry = entry(node) else { return nil }
+            if entry.name.contains("/") {
+                return node.reportProblem("`\(entry.name)` has a slash in its name", fix: "remove the slash")
+            }
+            guard names.insert(entry.name).inserted else {
+                return node.reportProblem(
+                    "there is a maintenance `\(entry.name)` already",
+                    fix: "give each a `name` of its own"
+                )
+            }
+            return entry
+        }
+    }
+
+    private static func entry(_ node: YAMLValueWithLocation) -> ScheduledMaintenanceSettings? {
+        guard let keys = node.mapping(keys: SettingsSection.maintenance.keys),
+            let playbook = keys.required("playbook")?.filePath()
+        else { return nil }
+        let file = playbook.split(separator: "/").last.map(String.init) ?? playbook
+        let defaultName = String(file.prefix { $0 != "." })
+        var entry = ScheduledMaintenanceSettings(
+            name: keys["name"]?.singleLine("a name") ?? defaultName,
+            playbook: playbook
+        )
+        for input in keys["inputs"]?.mapping(of: "the playbook's inputs")?.entries ?? [] {
+            entry.inputs[input.name] = input.value.singleLine("a value")
+        }
+        // Parse the selector only to report a syntax error early. The entry stores the selector's original text.
+        entry.selector = keys["selector"].flatMap { $0.selector() == nil ? nil : $0.scalarText }
+        entry.windows = keys["windows"]?.items(of: "windows")?.compactMap { $0.window() } ?? []
+        entry.maxOut = keys["maxOut"].flatMap { $0.countOrPercent(zeroMeans: "no node could ever leave service") }
+        if let choice = keys["onObstacle"]?.choice(ScheduledMaintenanceSettings.BlockedNodeAction.self) {
+            entry.onObstacle = choice
+        }
+        if let isPaused = keys["paused"]?.boolean() { entry.isPaused = isPaused }
+        entry.skippedDays = Set(keys["skip"]?.items(of: "days")?.compactMap(day) ?? [])
+        return entry
+    }
+
+    private static func day(_ node: YAMLValueWithLocation) -> String? {
+        guard let text = node.singleLine("a day") else { return nil }
+        guard text.wholeMatch(of: /\d{4}-\d{2}-\d{2}/) != nil, Instant(text: "\(text)T00:00:00Z") != nil else {
+            return node.reportProblem("is not a day", fix: "write it as 2027-01-02")
+        }
+        return text
+    }
+}

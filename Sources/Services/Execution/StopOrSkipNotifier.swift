@@ -1,0 +1,35 @@
+import Synchronization
+
+/// Wakes waiting tasks when a user asks to stop the run, or to skip a node.
+final class StopOrSkipNotifier: Sendable {
+    private struct State {
+        var count = 0
+        var waiting: [AsyncStream<Void>.Continuation] = []
+    }
+
+    private let state = Mutex(State())
+
+    /// The number of signals so far.
+    var count: Int { state.withLock(\.count) }
+
+    func send() {
+        let waiting = state.withLock { state in
+            state.count += 1
+            defer { state.waiting = [] }
+            return state.waiting
+        }
+        for one in waiting { one.finish() }
+    }
+
+    /// Returns when more than `count` signals have been sent, or when the task is cancelled.
+    func next(after count: Int) async {
+        let (stream, continuation) = AsyncStream<Void>.makeStream()
+        let isSignalled = state.withLock { state in
+            if state.count > count { return true }
+            state.waiting.append(continuation)
+            return false
+        }
+        if isSignalled { return }
+        for await _ in stream {}
+    }
+}

@@ -1,0 +1,154 @@
+package import ClusterModel
+package import Config
+import Execution
+import Foundation
+import HTTP
+import NIOCore
+import NIOPosix
+import Support
+
+/// Checks gates from the computer that runs Evenkeel, or through a node. A gate is a health check that must pass before
+/// a run continues.
+package struct DefaultHealthGateChecker: HealthGateChecker {
+    private static let timeoutSeconds: Int64 = 10
+    private let nodes: SSHHealthGateChecker?
+    private let budgets: (any BurnRateChecker)?
+    private let authorities: String?
+
+    /// Creates a checker for gates (configured health checks).
+    ///
+    /// - Parameters:
+    ///   - nodes: runs the gates that must be checked from a node, because their `via` setting names that node.
+    ///   - budgets: runs the gates that check the error budget of a service level objective.
+    ///   - authorities: a file of CA certificates to trust in addition to the system's.
+    package init(nodes: SSHHealthGateChecker? = nil, budgets: (any BurnRateChecker)? = nil, authorities: String? = nil)
+    {
+        self.nodes = nodes
+        self.budgets = budgets
+        self.authorities = authorities
+    }
+
+    package func shutdown() async throws { try await nodes?.shutdown() }
+
+    package func obstacle(
+        at gate: HealthGateSettings,
+        variables: [String: String],
+        in cluster: Cluster?
+    ) async throws -> String? {
+        if let via = gate.via {
+            let node = via == HealthGateSettings.currentNodePlaceholder ? variables["NODE"] : via
+            return try await nodes?.obstacle(at: gate, from: node ?? "", variables: variables)
+                ?? (nodes == nil ? "there is no way to \(via)" : nil)
+        }
+        do {
+            switch gate.kind {
+            case .http(let url): return try await checkHTTP(url)
+            case .tcp(let host, let port): return try await checkTCP(host, port)
+            case .prometheus(let query, let server, let below, let above):
+                return try await checkPrometheus(query, server, below, above)
+            case .command(let script): return try await ShellCommandRunner.failure(of: script, variables: variables)
+            case .controlPlane: return checkControlPlane(cluster)
+            case .workloads: return checkWorkloads(cluster)
+            case .approval(let file):
+                let exists = FileManager.default.fileExists(atPath: file)
+                return exists ? nil : "waits for a person: `touch \(file)` approves"
+            case .objective(let name, let limit, let time):
+                guard let budgets else { return "nobody keeps a record of \(name)" }
+                return try await budgets.obstacle(objective: name, below: limit, over: time, in: cluster)
+            }
+        } catch is CancellationError {
+            throw CancellationError()
+        } catch {
+            return "\(error)"
+        }
+    }
+
+    private func checkHTTP(_ url: String) async throws -> String? {
+        let response = try await fetch(url, of: url, logAs: HTTPLogLabel("gate"))
+        return (200..<400).contains(response.status) ? nil : "\(url.urlWithoutSecrets) answers \(response.status)"
+    }
+
+    private func checkTCP(_ host: String, _ port: Int) async throws -> String? {
+        do {
+            let channel = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+                .connectTimeout(.seconds(Self.timeoutSeconds)).connect(host: host, port: port).get()
+            try await channel.close()
+            return nil
+        } catch {
+            guard let message = ConnectionErrorMessage(error, to: "\(host):\(port)") else { throw error }
+            return "\(message)"
+        }
+    }
+
+    private func fetch(_ url: String, of server: String, logAs label: HTTPLogLabel) async throws -> HTTPResponse {
+        do {
+            let client = HTTPClient(.forQueries(trusting: authorities))
+            let request = HTTPRequest(.GET, url, timeout: .seconds(Self.timeoutSeconds), logLabel: label)
+            return try await client.exchange(request, upTo: 1 << 22)
+        } catch {
+            throw ConnectionErrorMessage(error, to: server).map { UserError("\($0)") } ?? error
+        }
+    }
+
+    private func checkPrometheus(
+        _ query: String,
+        _ server: String,
+        _ below: Double?,
+        _ above: Double?
+    ) async throws -> String? {
+        let displayURL = server.urlWithoutSecrets
+        var parts = URLComponents(string: server + "/api/v1/query")
+        parts?.queryItems = [URLQueryItem(name: "query", value: query)]
+        // Escape plus signs in the URL's query. The server would otherwise read them as spaces.
+        guard let url = parts?.string?.replacing("+", with: "%2B") else { return "\(displayURL) is no URL" }
+        let response = try await fetch(url, of: server, logAs: HTTPLogLabel("prometheus", path: "/api/v1/query"))
+        guard response.status == 200 else { return "\(displayURL) answers \(response.status)" }
+        guard let values = PrometheusInstantQuery.values(in: Data(response.bytes)) else {
+            return "\(displayURL) gives no instant vector for the query"
+        }
+        return PrometheusInstantQuery.obstacle(in: values, below: below, above: above)
+    }
+
+    private func checkWorkloads(_ cluster: Cluster?) -> String? {
+        guard let cluster else { return "the cluster has not been seen yet" }
+        let incomplete = cluster.incompleteWorkloads
+        if incomplete.isEmpty { return nil }
+        let more = incomplete.count > 3 ? "; and \(incomplete.count - 3) more" : ""
+        return incomplete.prefix(3).joined(separator: "; ") + more
+    }
+
+    private func checkControlPlane(_ cluster: Cluster?) -> String? {
+        guard let cluster else { return "the cluster has not been seen yet" }
+        let controlPlane = cluster.controlPlane
+        for node in cluster.nodes where controlPlane.contains(node.name) && !node.ready {
+            return "the control-plane node \(node.name) is not Ready"
+        }
+        let parts = [
+            ("API server", controlPlane.servers), ("member of etcd", controlPlane.members),
+            ("member of the etcd for events", controlPlane.eventMembers),
+        ]
+        for (part, healthByNode) in parts {
+            for (node, health) in healthByNode.sorted(by: { $0.key < $1.key }) where health != .healthy {
+                return "the \(part) on \(node) is not Ready"
+            }
+        }
+        return nil
+    }
+}
+
+/// Checks how fast the error budget of a service level objective is being used up.
+package protocol BurnRateChecker: Sendable {
+    /// Checks that the error budget of a service level objective is not being used up too fast.
+    ///
+    /// - Parameters:
+    ///   - objective: the name of the service level objective in the settings.
+    ///   - limit: the maximum burn rate, as a multiple of the rate that the objective allows.
+    /// - Returns: the reason why the check fails, with the measured numbers; nil if the check passes.
+    func obstacle(
+        objective: String,
+        below limit: Double,
+        over length: Duration,
+        in cluster: Cluster?
+    ) async throws
+        -> String?
+}

@@ -1,0 +1,149 @@
+package import Availability
+import ClusterModel
+package import Config
+import Foundation
+import HTTP
+import NIOCore
+import NIOPosix
+import Synchronization
+
+/// Probes workloads from the computer that runs Evenkeel, or through a node.
+package struct DefaultWorkloadProber: WorkloadProber {
+    /// The outcome of a probe, without its latency.
+    enum Outcome {
+        case good, failed, missed
+    }
+
+    private let httpOptions: HTTPOptions
+    private let tunnels: ProbeTunnels?
+    private let api: (@Sendable () async throws -> Bool)?
+    private let failureLogger: ProbeFailureLogger
+
+    /// Creates a prober for the availability of workloads.
+    ///
+    /// - Parameters:
+    ///   - tunnels: runs the probes that go through a node.
+    ///   - authorities: a file of CA certificates to trust in addition to the system's.
+    ///   - api: returns whether the cluster's API is ready, and throws if the API does not answer.
+    ///   - note: called once for each distinct reason why a probe fails.
+    package init(
+        tunnels: ProbeTunnels? = nil,
+        authorities: String? = nil,
+        api: (@Sendable () async throws -> Bool)? = nil,
+        note: @escaping @Sendable (String) -> Void = { _ in }
+    ) {
+        self.api = api
+        failureLogger = ProbeFailureLogger(note: note)
+        httpOptions = .forProbes(trusting: authorities)
+        self.tunnels = tunnels
+    }
+
+    package func shutdown() async throws {
+        try await tunnels?.shutdown()
+    }
+
+    package func runProbe(_ probe: ProbeSettings) async throws -> ProbeResult {
+        if let node = probe.via {
+            guard let tunnels, try await tunnels.isOpen(to: node) else { return .missed }
+            return try await Self.measured { try await tunnels.run(probe, from: node) }
+        }
+        return try await Self.measured { try await probeDirectly(probe) }
+    }
+
+    private func probeDirectly(_ probe: ProbeSettings) async throws -> Outcome {
+        do {
+            switch probe.target {
+            case .http(let url, let statuses, let body):
+                let succeeded = try await Self.withTimeout(probe.timeout) {
+                    try await HTTPProbe(url: url, statuses: statuses, body: body).succeeds(with: httpOptions)
+                }
+                return succeeded == true ? .good : .failed
+            case .tcp(let host, let port):
+                try await Self.connect(to: host, port, within: probe.timeout)
+                return .good
+            case .command(let script):
+                return try await ShellCommandRunner.failure(of: script, variables: [:], timeout: probe.timeout) == nil
+                    ? .good : .failed
+            case .api:
+                guard let api else { return .missed }
+                return try await Self.withTimeout(probe.timeout) { try await api() } == true ? .good : .failed
+            case .prometheus: return .missed
+            }
+        } catch is CancellationError {
+            throw CancellationError()
+        } catch {
+            if case .command = probe.target { return .missed }
+            if Self.isLocalError(error) { return .missed }
+            failureLogger.log(probe, ConnectionErrorMessage(error, to: probe.targetName).map { "\($0)" } ?? "\(error)")
+            return .failed
+        }
+    }
+
+    private static func connect(to host: String, _ port: Int, within limit: Duration) async throws {
+        let channel = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+            .connectTimeout(.milliseconds(limit.milliseconds)).connect(host: host, port: port).get()
+        try await channel.close()
+    }
+
+    /// True for errors of the computer that runs Evenkeel, such as too many open files. The probe then counts as missed
+    /// (no result), not as failed.
+    private static func isLocalError(_ error: any Error) -> Bool {
+        let localErrors = [EMFILE, ENFILE, ENOMEM, ENOBUFS, EADDRNOTAVAIL, ENETDOWN, ENETUNREACH]
+        switch error {
+        case let error as IOError: return localErrors.contains(error.errnoCode)
+        case HTTPError.notConnected(let code): return localErrors.contains(code)
+        case let error as NIOConnectionError:
+            return !error.connectionErrors.isEmpty && error.connectionErrors.allSatisfy { isLocalError($0.error) }
+        default: return false
+        }
+    }
+
+    private static func measured(_ body: () async throws -> Outcome) async throws -> ProbeResult {
+        let begun = ContinuousClock.now
+        switch try await body() {
+        case .good: return .good(begun.duration(to: .now))
+        case .failed: return .failed
+        case .missed: return .missed
+        }
+    }
+
+    /// Runs `body` with a timeout. Returns nil if it times out.
+    static func withTimeout<Value: Sendable>(
+        _ limit: Duration,
+        _ body: @escaping @Sendable () async throws -> Value
+    ) async throws -> Value? {
+        try await withThrowingTaskGroup(of: Value?.self) { group in
+            group.addTask { try await body() }
+            group.addTask {
+                try await ContinuousClock().sleep(for: limit)
+                return nil
+            }
+            defer { group.cancelAll() }
+            return try await group.next() ?? nil
+        }
+    }
+}
+
+/// Logs each distinct reason for a probe failure once.
+private final class ProbeFailureLogger: Sendable {
+    private let logged = Mutex<Set<String>>([])
+    private let note: @Sendable (String) -> Void
+
+    init(note: @escaping @Sendable (String) -> Void) { self.note = note }
+
+    func log(_ probe: ProbeSettings, _ reason: String) {
+        let line = "probe \(probe.workload) \(probe.name) fails: \(reason)"
+        if logged.withLock({ $0.insert(line).inserted }) { note(line) }
+    }
+}
+
+extension ProbeSettings {
+    /// The probe's target, for messages.
+    fileprivate var targetName: String {
+        switch target {
+        case .http(let url, _, _): url
+        case .tcp(let host, let port): "\(host):\(port)"
+        case .command, .prometheus, .api: name
+        }
+    }
+}

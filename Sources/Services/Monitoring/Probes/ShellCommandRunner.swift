@@ -1,0 +1,100 @@
+import ClusterModel
+package import Foundation
+import Subprocess
+import Support
+import SystemPackage
+
+/// Runs a shell command on the computer on which Evenkeel runs.
+package enum ShellCommandRunner {
+    private static let maxOutputBytes = 1 << 20
+
+    /// A shell command that pipes the input text to the user's script, so that Evenkeel itself does not write to the
+    /// pipe. If the script exits without reading its input, the broken pipe affects only the shell, not Evenkeel.
+    private static let pipeWrapper = #"printf '%s\n' "$EVENKEEL_INPUT" 2>/dev/null | /bin/sh -c "$EVENKEEL_SCRIPT""#
+
+    /// Starts the command in its own process group, so that a timeout also kills the command's child processes. Ctrl-C
+    /// then reaches only Evenkeel, which stops its commands itself.
+    private static var ownProcessGroup: PlatformOptions {
+        var options = PlatformOptions()
+        options.processGroupID = 0
+        options.teardownSequence = [
+            .send(signal: .kill, toProcessGroup: true, allowedDurationToNextStep: .seconds(1))
+        ]
+        return options
+    }
+
+    /// Runs a shell command and returns its standard output.
+    ///
+    /// - Throws: `UserError`, with the last line of standard error, if the exit status is not 0.
+    package static func output(of script: String) async throws -> Data {
+        let start = ContinuousClock.now
+        let result = try await Subprocess.run(
+            .path("/bin/sh"),
+            arguments: ["-c", script],
+            input: .none,
+            output: .string(limit: maxOutputBytes),
+            error: .string(limit: maxOutputBytes)
+        )
+        log(result.terminationStatus, since: start)
+        if result.terminationStatus.isSuccess { return Data(result.standardOutput.utf8) }
+        let lastLine = result.standardError.split(separator: "\n").last.map(String.init) ?? "no output"
+        throw UserError("it ended with \(result.terminationStatus): \(lastLine)")
+    }
+
+    /// Runs a shell command, and returns a description of its failure.
+    ///
+    /// - Parameter mayAsk: true if the command may ask for a password on the terminal.
+    /// - Returns: nil if the exit status is 0; otherwise the status and the last line of output.
+    package static func failure(
+        of script: String,
+        variables: [String: String],
+        input: String = "",
+        timeout: Duration = .seconds(60),
+        mayAsk: Bool = false
+    ) async throws -> String? {
+        var environment = Environment.inherit
+        var variables = variables
+        if !input.isEmpty {
+            variables["EVENKEEL_INPUT"] = input
+            variables["EVENKEEL_SCRIPT"] = script
+        }
+        for (name, value) in variables.sorted(by: { $0.key < $1.key }) {
+            environment = environment.updating([.init(stringLiteral: name): value])
+        }
+        let final = environment
+        let start = ContinuousClock.now
+        return try await withThrowingTaskGroup(of: String?.self) { group in
+            group.addTask {
+                let result = try await Subprocess.run(
+                    .path("/bin/sh"),
+                    arguments: ["-c", input.isEmpty ? script : pipeWrapper],
+                    environment: final,
+                    platformOptions: mayAsk ? PlatformOptions() : ownProcessGroup,
+                    input: .none,
+                    output: .string(limit: maxOutputBytes),
+                    error: .string(limit: maxOutputBytes)
+                )
+                log(result.terminationStatus, since: start)
+                if result.terminationStatus.isSuccess { return nil }
+                let lines = (result.standardOutput + result.standardError).split(separator: "\n")
+                return
+                    "the command ended with \(result.terminationStatus): \(lines.last.map(String.init) ?? "no output")"
+            }
+            group.addTask {
+                try await ContinuousClock().sleep(for: timeout)
+                return "the command ran out of time after \(DurationFormatter.text(timeout))"
+            }
+            defer { group.cancelAll() }
+            return try await group.next() ?? nil
+        }
+    }
+
+    private static func log(_ status: TerminationStatus, since start: ContinuousClock.Instant) {
+        let exit =
+            switch status {
+            case .exited(let code): "\(code)"
+            case .signaled(let signal): "signal \(signal)"
+            }
+        DebugLog.record("local", "command", ["exit": exit], duration: start.duration(to: .now))
+    }
+}

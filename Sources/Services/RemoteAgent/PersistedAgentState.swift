@@ -1,0 +1,159 @@
+import ClusterModel
+import Foundation
+import Support
+
+/// The persistent state of `evenkeel agent`. The agent saves this state before each action.
+///
+/// After the agent has updated itself, another Evenkeel version may read the state. So new fields must be optional, and
+/// no field may change its meaning.
+struct PersistedAgentState: Codable {
+    /// An order (a signed instruction for the agent) that the agent has accepted and not yet finished.
+    struct ActiveWorkOrder: Codable {
+        /// The name of the order's file.
+        var name: String
+        var order: WorkOrder
+        /// The last run at the time when the agent began to execute this order. The agent later compares this value
+        /// with the current last run. A difference shows that the order has started or resumed a run.
+        var runBefore: LastRunMarker?
+        /// True if the run halted only because the agent had to exit. Only older Evenkeel versions set this field.
+        var isInterrupted: Bool?
+
+        private enum CodingKeys: String, CodingKey {
+            case name, order
+            case runBefore = "before"
+            case isInterrupted
+        }
+    }
+
+    /// True until the agent has fetched orders (its signed instructions) for the first time.
+    var isNew: Bool?
+    /// The serial number of the last order (signed instruction) that the agent has accepted.
+    var serial = 0
+    /// The digest of the signed text of the last accepted order.
+    var lastOrderDigest: String?
+    /// The serial number of the last accepted order (signed instruction) that starts work: `run`, `resume` or
+    /// `maintain`. A pause or abort order with a lower serial number is ignored.
+    var lastStartSerial: Int?
+    /// The digests of all accepted orders (signed instructions) that stop work: pause, abort and revoke. The agent uses
+    /// the digests to execute each such order only once.
+    var stopOrderDigests: Set<String>?
+    /// The last cancellation of recurring maintenance by a signed `revoke` order. Cleared when the agent accepts a new
+    /// order for recurring maintenance.
+    var revocation: RemoteSiteReport.WorkOrderRevocation?
+    /// The number of the last report.
+    var reportNumber = 0
+    /// The digests of the last report's content.
+    var lastReportDigests: LastReportHashes?
+    /// What the agent knew about its cluster when it last polled for orders (its signed instructions).
+    var cluster: AgentClusterInfo?
+    /// The reason why the scheduled maintenance failed in the agent's last polling cycle.
+    var maintenanceFailure: String?
+    /// The latest clock time that the agent has seen. The agent compares it with the current time to detect a clock
+    /// that was set back.
+    var latestSeenTime = Instant(milliseconds: 0)
+    /// The digests of orders (signed instructions) that the agent has rejected permanently.
+    var rejectedDigests: Set<String> = []
+    var work: ActiveWorkOrder?
+    /// The orders (signed instructions) that were rejected or have failed since the agent's last report.
+    var failures: [RemoteSiteReport.WorkOrderFailure]?
+    /// The findings of `evenkeel doctor`, if an order (a signed instruction) has requested them since the agent's last
+    /// report.
+    var findings: [String]?
+    /// The orders (instructions for the agent) that cannot be executed yet, because they have too few signatures.
+    var unsigned: [RemoteSiteReport.WorkOrderFailure]?
+    /// The reason why the agent could not fetch its orders (signed instructions) at the last poll.
+    var fetchError: String?
+    /// True if the agent's next report must include a snapshot of the cluster, for example because a run could not
+    /// start.
+    var needsSnapshot: Bool?
+    /// The last halted run for which the agent has tried to take a cluster snapshot.
+    var lastSnapshotRun: LastRunMarker?
+
+    static func read(from file: String) throws -> PersistedAgentState {
+        guard let data = FileManager.default.contents(atPath: file) else {
+            var record = PersistedAgentState()
+            (record.isNew, record.lastStartSerial, record.stopOrderDigests) = (true, 0, [])
+            return record
+        }
+        do {
+            var record = try JSONDecoder().decode(PersistedAgentState.self, from: data)
+            // Older Evenkeel versions saved only the serial number and digest of the last order. Fill the newer fields
+            // from those two values.
+            record.lastStartSerial = record.lastStartSerial ?? record.serial
+            record.stopOrderDigests = record.stopOrderDigests ?? Set([record.lastOrderDigest].compactMap(\.self))
+            return record
+        } catch {
+            DebugLog.dropped(error)
+            throw UserError(
+                "\(file): is damaged: without it an old order could be taken again; restore it from a backup"
+            )
+        }
+    }
+
+    func write(to file: String) throws {
+        try AtomicFile.write(try JSONEncoder().encode(self), to: file)
+    }
+
+    mutating func addFailure(_ name: String, _ reason: String) {
+        failures = (failures ?? []) + [RemoteSiteReport.WorkOrderFailure(order: name, reason: reason)]
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case isNew, serial
+        case lastOrderDigest = "taken"
+        case lastStartSerial = "lastStart"
+        case stopOrderDigests = "stops"
+        case revocation
+        case reportNumber = "report"
+        case lastReportDigests = "reported"
+        case cluster, maintenanceFailure
+        case latestSeenTime = "latest"
+        case rejectedDigests = "refused"
+        case work
+        case failures = "refusals"
+        case findings, unsigned
+        case fetchError = "deafness"
+        case needsSnapshot = "needsPicture"
+        case lastSnapshotRun = "pictured"
+    }
+}
+
+extension PersistedAgentState {
+    /// True if `order` has the same serial number as the last accepted order, but different content. This happens when
+    /// two people each create an order (a signed instruction) at the same time.
+    func hasSerialConflict(_ order: WorkOrder, _ text: SignedDocument) -> Bool {
+        guard let lastOrderDigest, order.serial == serial else { return false }
+        return lastOrderDigest != text.digest
+    }
+
+    /// True if an order (signed instruction) to pause, abort or revoke still has to be executed. Each such order is
+    /// executed once, even if another order has the same serial number. Such an order never stops work that a newer
+    /// order has started.
+    ///
+    /// - Parameter standing: the serial number of the active order for recurring maintenance. Nil if there is none.
+    func isPending(stop order: WorkOrder, _ text: SignedDocument, standing: Int?) -> Bool {
+        if stopOrderDigests?.contains(text.digest) == true { return false }
+        if order.serial > serial { return true }
+        return (order.action == .revoke ? standing : lastStartSerial).map { order.serial >= $0 } ?? false
+    }
+
+    /// Records that the agent has accepted this order (signed instruction), so that the same order is not executed
+    /// again.
+    mutating func markAccepted(_ order: WorkOrder, _ text: SignedDocument) {
+        if order.serial > serial { (serial, lastOrderDigest) = (order.serial, text.digest) }
+        if order.action.startsWork { lastStartSerial = order.serial }
+        if order.action.isStopOrder { stopOrderDigests?.insert(text.digest) }
+    }
+}
+
+/// The ID of the last run, and the number of processes that have worked on it. A changed number means that the run was
+/// resumed.
+struct LastRunMarker: Codable, Equatable {
+    var run: String
+    var sessionCount: Int
+
+    private enum CodingKeys: String, CodingKey {
+        case run
+        case sessionCount = "hands"
+    }
+}

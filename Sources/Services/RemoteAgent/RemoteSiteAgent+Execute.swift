@@ -1,0 +1,167 @@
+import BackendAPI
+import Execution
+import Foundation
+import Planning
+import Support
+
+extension RemoteSiteAgent {
+    func planFile(_ serial: Int) -> String { "\(folder)/order-\(serial).json" }
+    private func filesFolder(_ serial: Int) -> String { "\(folder)/files-\(serial)" }
+
+    // MARK: Checks before an order is accepted
+
+    /// Unpacks the files that came with an order (a signed instruction for the agent), and uploads them to the nodes.
+    /// Each file is first verified against the signed text. No node is drained at this point, and the method is safe to
+    /// repeat.
+    func prepareFiles(of verified: VerifiedWorkOrder) async throws {
+        let (order, files) = (verified.order, verified.order.files ?? [])
+        if order.action == .renew {
+            guard let bundle = verified.incoming.bundle else { throw Self.missingProgramError }
+            try await bundle.fetch().unpack([(files[0], program.executablePath(of: files[0].sha256))])
+            return
+        }
+        if order.action == .maintain { return try savePendingStandingOrder(verified) }
+        guard order.action == .run, let text = order.plan else { return }
+        var source = try restoringRealNames(try Self.source(of: text, verified.incoming.name))
+        if !files.isEmpty {
+            if let bundle = verified.incoming.bundle {
+                let folder = filesFolder(order.serial)
+                try await bundle.fetch().unpack(
+                    files.map { ($0, EmbeddedPlaybook.unpackedPath(of: $0.path, in: folder)) }
+                )
+                source.plan.playbook = try source.plan.playbook?.moved(to: folder)
+                if let playbook = source.plan.playbook {
+                    try Data(playbook.text.utf8).write(to: URL(fileURLWithPath: playbook.file), options: .atomic)
+                }
+                source.text = try source.plan.text()
+            } else if let file = files.first(where: { !$0.path.hasPrefix("/") || !$0.matchesFile(at: $0.path) }) {
+                throw WorkOrderRejectedError("comes without \(file.path): carry it in a bundle", isTemporary: true)
+            }
+        }
+        let plan = planFile(order.serial)
+        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+        try Data(source.text.utf8).write(to: URL(fileURLWithPath: plan), options: .atomic)
+        if files.isEmpty { return }
+        note("evenkeel: order \(order.serial): brings its files to the nodes")
+        if let failure = try await program.run(["stage", plan, "--quiet"] + program.clusterOptions).failure {
+            throw WorkOrderRejectedError(failure, isTemporary: true)
+        }
+    }
+
+    /// The mappings between real and anonymous names, one for each snapshot that this agent took.
+    func replacedNames() throws -> [AnonymizedNameMap] {
+        try FileManager.default.contentsOfDirectory(atPath: folder).filter { $0.hasPrefix(Self.namesPrefix) }
+            .compactMap { FileManager.default.contents(atPath: "\(folder)/\($0)") }
+            .compactMap { AnonymizedNameMap(text: String(decoding: $0, as: UTF8.self)) }
+    }
+
+    /// Restores the real names in a plan that was made from one of this agent's anonymous snapshots.
+    private func restoringRealNames(_ source: LoadedPlan) throws -> LoadedPlan {
+        guard let moment = source.plan.anonymizedAt else { return source }
+        if let names = try replacedNames().first(where: { $0.at == moment }) { return try source.restored(with: names) }
+        throw WorkOrderRejectedError(
+            "its plan was made from an anonymous snapshot that this agent did not send: plan from "
+                + "one in its reports, which an order with `--action check` brings"
+        )
+    }
+
+    private static func source(of text: String, _ name: String) throws(WorkOrderRejectedError) -> LoadedPlan {
+        do { return try LoadedPlan(text: text, named: "its plan") } catch { throw WorkOrderRejectedError("\(error)") }
+    }
+
+    // MARK: Watching
+
+    /// Executes an accepted order (a signed instruction for the agent), such as an order to run a plan or to pause a
+    /// run.
+    ///
+    /// - Returns: true if the order has replaced the agent's executable.
+    func execute(_ work: PersistedAgentState.ActiveWorkOrder, _ record: inout PersistedAgentState) async throws -> Bool
+    {
+        var result: AgentCommandRunner.CommandResult?
+        switch work.order.action {
+        case .run:
+            result = try await withStopOrderPolling(
+                &record,
+                ["run", planFile(work.order.serial), "--quiet"] + program.options
+            )
+        case .pause: result = try await pause(by: work.order)
+        case .resume: result = try await withStopOrderPolling(&record, ["resume", "--quiet"] + program.options)
+        case .abort:
+            // A run is still active, for example one that a user at the site has started. Pause the run before aborting
+            // it.
+            if try await status()?.state == "running" { _ = try await pause(by: work.order, waits: true) }
+            result = try await program.run(["abort", "--quiet"] + program.options)
+        case .check:
+            let arguments = ["doctor", "--output", "json"] + program.clusterOptions
+            record.findings = DoctorFindingCounts(try await program.run(arguments).output).lines
+            record.needsSnapshot = true
+        case .renew:
+            guard let file = work.order.files?.first else { return false }
+            do { try await selfUpdate(by: file, of: work.order, &record) } catch let error as UserError {
+                note("evenkeel: \(work.name): \(error)")
+                record.addFailure(work.name, "\(error)")
+                return false
+            }
+            return true
+        case .maintain:
+            try activate(standing: work.order)
+            record.revocation = nil
+        case .revoke: _ = try await stopWork(by: work.order, &record)
+        }
+        // Add the command's failure to the agent's report only if the command did not start or resume a run. A run that
+        // has started records its failure itself. An unchanged `marker` shows that no run was started or resumed.
+        if let failure = result?.failure, try await status()?.marker == work.runBefore {
+            record.addFailure(work.name, failure)
+            record.needsSnapshot = work.order.action == .run
+        }
+        return false
+    }
+
+    /// Continues the order (a signed instruction) that the previous agent process was executing when it died. A run
+    /// that a user has paused stays paused.
+    func resumeInterrupted(
+        _ work: PersistedAgentState.ActiveWorkOrder,
+        _ record: inout PersistedAgentState
+    ) async throws {
+        let now = try await status()
+        let hasBegun = now?.marker != work.runBefore
+        // Older agent versions set `isInterrupted` when they paused a run because the agent had to exit. Clear the
+        // flag, so that a later pause is treated as a pause by a user.
+        record.work?.isInterrupted = nil
+        try record.write(to: recordFile)
+        let wasInterrupted = work.isInterrupted == true && now?.stoppedBy == "person"
+        let mayResume = ["service", "crash"].contains(now?.stoppedBy) || wasInterrupted
+        switch (work.order.action, now?.state) {
+        case (.run, _) where hasBegun && mayResume, (.resume, _) where hasBegun && mayResume:
+            // An order (a signed instruction) to pause or abort the run may have arrived while the agent was down. In
+            // that case, do not resume the run.
+            let stops = await stopOrders(among: await tryOrLog { try await transport.orders() } ?? [], record)
+            if stops.contains(where: \.order.action.stopsRun) { return }
+            _ = try await withStopOrderPolling(&record, ["resume", "--quiet"] + program.options)
+        case (.run, "running") where hasBegun, (.resume, "running") where hasBegun:
+            // The previous agent process has died, but its child process is still executing the run. Wait until the
+            // child process ends.
+            _ = try await withStopOrderPolling(&record, ["status", "--wait"] + program.stateOptions)
+            // The run's process may have crashed during the wait. In that case, resume the run.
+            if let work = record.work, try await status()?.stoppedBy == "crash" {
+                try await resumeInterrupted(work, &record)
+            }
+        case (.run, _) where hasBegun, (.resume, _) where hasBegun, (.abort, "aborted"), (.abort, "finished"): return
+        default:
+            _ = try await execute(work, &record)
+            // Starting or resuming the run fails if a child process of the previous agent process has just started the
+            // same run. In that case, wait for that run instead.
+            guard [.run, .resume].contains(work.order.action), let after = try await status() else { return }
+            if after.state == "running", after.marker != work.runBefore { try await resumeInterrupted(work, &record) }
+        }
+    }
+
+    /// Removes the unpacked files that came with orders (signed instructions), but only after the run has finished or
+    /// was aborted. A halted run may need the files again.
+    func removeFilesIfRunEnded() async throws {
+        guard let state = try await status()?.state, ["finished", "aborted"].contains(state) else { return }
+        for name in try FileManager.default.contentsOfDirectory(atPath: folder) where name.hasPrefix("files-") {
+            try FileManager.default.removeItem(atPath: "\(folder)/\(name)")
+        }
+    }
+}

@@ -1,0 +1,184 @@
+import ClusterModel
+import Config
+import Execution
+import Foundation
+import Reporting
+import Rollout
+import Support
+
+extension RemoteSiteAgent {
+    func status() async throws -> AgentCommandRunner.RunStatusOutput? { try await program.status() }
+
+    /// The minimum interval between two reports with the same content, if reports go to a Git repository. Each report
+    /// creates a commit there.
+    private static let commitInterval = Duration.seconds(1800)
+
+    /// Writes a status report to the outbox folder and delivers it. A report stays in the outbox until it is delivered,
+    /// so a network outage loses nothing.
+    ///
+    /// The new report overwrites the previous report, unless the previous one has information that the receiver still
+    /// needs.
+    func sendReport(_ record: inout PersistedAgentState) async throws {
+        let outbox = "\(folder)/outbox"
+        try FileManager.default.createDirectory(atPath: outbox, withIntermediateDirectories: true)
+        let status = try await status()
+        var report = try await currentReport(status, record)
+        let hasHalted = status?.state == "halted" && record.lastSnapshotRun != status?.marker
+        if cluster.hasSnapshots, cluster.connectionError == nil, hasHalted || record.needsSnapshot == true {
+            record.lastReportDigests = nil
+            try await takeSnapshot(of: status, for: record.reportNumber + 1, to: outbox, &record)
+        } else if !cluster.hasSnapshots, record.needsSnapshot == true {
+            report.notes = ["no snapshot, as only Kubernetes has them: make plans at the site"]
+            record.needsSnapshot = nil
+        }
+        (report.failures, report.findings) = (record.failures ?? [], record.findings)
+        let digests = try LastReportHashes(report)
+        if !isRepetition(digests, of: record.lastReportDigests) {
+            if digests.historyDigest != record.lastReportDigests?.historyDigest { record.reportNumber += 1 }
+            (report.number, record.lastReportDigests) = (record.reportNumber, digests)
+            var text = try SignedDocument(report)
+            if let key = settings.key { text = try await WorkOrderSignatures.sign(text, as: .report, with: key) }
+            let file = URL(fileURLWithPath: "\(outbox)/\(Self.paddedNumber(record.reportNumber)).json")
+            try text.fileContents.write(to: file, options: .atomic)
+        }
+        (record.failures, record.findings) = (nil, nil)
+        try record.write(to: recordFile)
+        try await deliver(from: outbox)
+    }
+
+    private func isRepetition(_ digests: LastReportHashes, of last: LastReportHashes?) -> Bool {
+        guard settings.isRepository, let last, last.contentDigest == digests.contentDigest else { return false }
+        return (.zero..<Self.commitInterval).contains(digests.at.since(last.at))
+    }
+
+    private func currentReport(
+        _ status: AgentCommandRunner.RunStatusOutput?,
+        _ record: PersistedAgentState
+    ) async throws -> RemoteSiteReport {
+        var report = RemoteSiteReport(
+            site: site,
+            number: record.reportNumber,
+            at: time.now,
+            release: release,
+            clusterName: cluster.name,
+            identity: cluster.identity,
+            serial: record.serial
+        )
+        (report.unsigned, report.fetchError) = (record.unsigned, record.fetchError)
+        (report.certificateExpiry, report.clusterError) = (cluster.certificateExpiry, cluster.connectionError)
+        let standing = standingOrder
+        (report.standingOrderSerial, report.standingOrderExpiry) = (standing?.serial, standing?.until)
+        report.revocation = record.revocation
+        report.availability = try await availability()
+        let files = MaintenanceStateFiles(in: program.stateFolder)
+        let windows = tryOrLog { try files.readRecord() }
+        report.maintenance = windows.map(MaintenanceStatusReport.init)
+        report.maintenance?.failure = record.maintenanceFailure
+        let deadMachineNotices = DeadMachineController.undeliveredNotices(in: files)
+        if deadMachineNotices > 0 {
+            report.maintenance = report.maintenance ?? MaintenanceStatusReport()
+            report.maintenance?.undeliveredNotices += deadMachineNotices
+        }
+        report.run = status.map { Self.runReport($0, pause: windows?.pause) }
+        return report
+    }
+
+    /// Converts the status of the last run to the form that the agent's report uses.
+    ///
+    /// - Parameter pause: set if a user has paused a run that had already stopped, for example to wait for its next
+    ///   maintenance window. The run's own status does not show such a pause.
+    private static func runReport(
+        _ status: AgentCommandRunner.RunStatusOutput,
+        pause: UnattendedMaintenanceState.PendingPauseRequest?
+    ) -> RemoteSiteReport.Run {
+        var run = RemoteSiteReport.Run(
+            run: status.run,
+            state: status.state,
+            reason: status.reason,
+            nodesDone: status.nodesDone,
+            nodesTotal: status.nodesTotal
+        )
+        run.nodesCordoned = status.nodes.count(where: \.cordoned)
+        (run.stoppedBy, run.maintenance) = (status.stoppedBy, status.terms?.maintenance)
+        if pause?.run == status.run, run.stoppedBy != nil { (run.stoppedBy, run.reason) = ("person", "it was paused") }
+        return run
+    }
+
+    /// Takes a cluster snapshot with anonymized names. People without access to the cluster need the snapshot to make a
+    /// new plan.
+    ///
+    /// If the snapshot fails, the failure is reported. The agent tries again only if an order (a signed instruction)
+    /// requests another snapshot.
+    ///
+    /// - Parameter report: the number of the report that the snapshot belongs to.
+    private func takeSnapshot(
+        of status: AgentCommandRunner.RunStatusOutput?,
+        for report: Int,
+        to outbox: String,
+        _ record: inout PersistedAgentState
+    ) async throws {
+        let names = ["--anonymous", "--names", "\(folder)/\(Self.namesPrefix)\(report).tsv"]
+        let file = "\(outbox)/\(Self.paddedNumber(report))\(RemoteSiteReportFolder.snapshotSuffix)"
+        let arguments = ["snapshot", "--file", file] + names + program.clusterOptions
+        if let failure = try await program.run(arguments).failure {
+            // The agent is shutting down. The next agent process takes the snapshot.
+            if Task.isCancelled { return }
+            record.addFailure("snapshot", failure)
+        }
+        (record.lastSnapshotRun, record.needsSnapshot) = (status?.marker, nil)
+    }
+
+    /// The name prefix of the files that map the anonymized names in a snapshot to the real names. The agent never
+    /// sends these files out. It uses them to restore the real names in a plan that was made from the snapshot.
+    static let namesPrefix = "names-"
+
+    /// Delivers reports before snapshots. A snapshot is much larger, and must not block reports if the receiver rejects
+    /// it.
+    private func deliver(from outbox: String) async throws {
+        let all = try FileManager.default.contentsOfDirectory(atPath: outbox).sorted()
+        for fileName in all.filter({ $0.hasSuffix(".json") }) + all.filter({ !$0.hasSuffix(".json") }) {
+            let file = URL(fileURLWithPath: "\(outbox)/\(fileName)")
+            try await transport.deliver(try Data(contentsOf: file), as: "\(site)/\(fileName)")
+            try FileManager.default.removeItem(at: file)
+        }
+    }
+
+    /// Pads the number with zeros, so that the file names sort in order.
+    private static func paddedNumber(_ report: Int) -> String {
+        String(repeating: "0", count: max(0, 8 - String(report).count)) + "\(report)"
+    }
+
+    // MARK: Availability
+
+    /// The availability of the workloads in the last 30 days, without workload names. Nil if nothing was monitored.
+    ///
+    /// The result is cached for an hour, because computing it reads all recorded health data.
+    private func availability() async throws -> RemoteSiteReport.AvailabilitySummary? {
+        let file = "\(folder)/service.json"
+        let url = URL(fileURLWithPath: file)
+        if let data = FileManager.default.contents(atPath: file),
+            let cached = tryOrLog({ try JSONDecoder().decode(RemoteSiteReport.AvailabilitySummary.self, from: data) }),
+            (.zero ..< .seconds(3600)).contains(time.now.since(cached.at))
+        {
+            return cached
+        }
+        let watched = ["journal.sqlite", "observations.sqlite"].map { "\(program.stateFolder)/\($0)" }
+        guard watched.contains(where: FileManager.default.fileExists) else { return nil }
+        let arguments = ["report", "--last", "30d", "--output", "json"] + program.reportOptions
+        let text = try await program.run(arguments).output
+        guard let report = tryOrLog({ try JSONDecoder().decode(AvailabilityReport.self, from: Data(text.utf8)) }) else {
+            return nil
+        }
+        var service = RemoteSiteReport.AvailabilitySummary(
+            at: time.now,
+            availability: report.totals.availability,
+            objectives: report.objectives.map {
+                RemoteSiteReport.SLOResult(target: $0.target, availability: $0.availability, isMet: $0.isMet)
+            }
+        )
+        service.coverage = report.totals.coverage
+        // Do not cache an empty result. Data may arrive soon, and computing without data is fast.
+        if service.availability != nil { try JSONEncoder().encode(service).write(to: url, options: .atomic) }
+        return service
+    }
+}

@@ -1,0 +1,82 @@
+import ClusterModel
+import Foundation
+import Support
+
+extension RemoteSiteAgent {
+    /// Installs the new Evenkeel executable that came with an order (a signed instruction for the agent). The new
+    /// executable then validates and executes the order itself.
+    ///
+    /// - Returns: true if another executable is in use now.
+    /// - Throws: ``WorkOrderRejectedError`` if the new executable fails its test, in which it must start and send a
+    ///   report.
+    func installProgram(of verified: VerifiedWorkOrder, _ record: inout PersistedAgentState) async throws -> Bool {
+        guard verified.order.action == .run, let file = verified.order.program, !program.isInUse(file) else {
+            return false
+        }
+        guard let bundle = verified.incoming.bundle else { throw Self.missingProgramError }
+        try await bundle.fetch().unpack([(file, program.executablePath(of: file.sha256))])
+        // Save the agent's state before the new executable starts. The new executable reads the state file, so its
+        // report can list the orders (signed instructions) that were rejected so far.
+        try record.write(to: recordFile)
+        do { try await selfUpdate(by: file, of: verified.order, &record) } catch let error as UserError {
+            throw WorkOrderRejectedError("\(error)")
+        }
+        return true
+    }
+
+    static let missingProgramError = WorkOrderRejectedError(
+        "comes without its program: carry it in a bundle",
+        isTemporary: true
+    )
+
+    /// Tests a new Evenkeel executable, and switches to it only if it writes a status report in the test. The old
+    /// executable stays in use during the test, so no rollback is needed.
+    ///
+    /// - Throws: `UserError` if the test fails and the old executable stays in use.
+    func selfUpdate(by file: WorkOrderAttachment, of order: WorkOrder, _ record: inout PersistedAgentState) async throws
+    {
+        let program = self.program
+        // Nothing to do if the new executable is already selected. That happens if an earlier agent process switched to
+        // it, but was killed before it recorded the update as finished.
+        if program.selfUpdate.selectedDigest == file.sha256 { return }
+        let path = program.executablePath(of: file.sha256)
+        let limit = Duration.seconds(order.trialSeconds ?? WorkOrder.defaultTrialSeconds)
+        let before = record.reportNumber
+        do {
+            try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: path)
+            let release = try await withTimeout(limit) { try await program.run(["--version"], of: path) }
+            if let failure = release?.failure { throw UserError("the new program does not start: \(failure)") }
+            let arguments = program.arguments.filter { $0 != "--once" } + ["--once", "--trial"]
+            let trial = try await withTimeout(limit) { try await program.run(arguments, of: path) }
+            // Reload the agent's state, because the new executable has changed the state file.
+            record = try PersistedAgentState.read(from: recordFile)
+            if let failure = trial?.failure { throw UserError("the new program failed: \(failure)") }
+            guard release != nil, trial != nil, record.reportNumber > before else {
+                throw UserError("the new program did not report within \(limit.components.seconds) s")
+            }
+        } catch let error where !(error is CancellationError) {
+            throw UserError("\(error): the old one stays")
+        }
+        try program.selfUpdate.select(file.sha256)
+        note("evenkeel: the new program is in use")
+    }
+
+    /// Runs asynchronous work with a time limit.
+    ///
+    /// - Returns: the work's result, or nil after a timeout. The work is then cancelled, which kills its child process.
+    private func withTimeout<Value: Sendable>(
+        _ limit: Duration,
+        _ work: @escaping @Sendable () async throws -> Value
+    ) async throws -> Value? {
+        let time = time
+        return try await withThrowingTaskGroup(of: Value?.self) { group in
+            defer { group.cancelAll() }
+            group.addTask { try await work() }
+            group.addTask {
+                try await time.sleep(until: time.now + limit)
+                return nil
+            }
+            return try await group.next() ?? nil
+        }
+    }
+}

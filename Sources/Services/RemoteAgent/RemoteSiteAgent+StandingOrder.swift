@@ -1,0 +1,112 @@
+import BackendAPI
+import Config
+import Execution
+import Foundation
+import Rollout
+import Support
+
+/// Runs scheduled maintenance from a standing order: a signed instruction for the agent that stays in effect until it
+/// is revoked.
+extension RemoteSiteAgent {
+    /// The file with the standing order (the order for recurring maintenance) and its signatures. The signatures are
+    /// verified again at each poll. So a signature stops counting when its signer is removed from the allowed signers.
+    private var standingOrderFile: String { "\(folder)/standing.order" }
+    private func pendingStandingOrderFile(_ serial: Int) -> String { "\(folder)/standing-\(serial).order" }
+
+    /// Validates an order (a signed instruction) for recurring maintenance, and saves its signed text in a file for
+    /// later activation. Called before the agent accepts the order.
+    ///
+    /// - Throws: ``WorkOrderRejectedError`` if this agent cannot execute the order.
+    func savePendingStandingOrder(_ verified: VerifiedWorkOrder) throws {
+        guard let standing = verified.order.standing else { throw WorkOrderRejectedError("has no maintenance in it") }
+        do {
+            _ = try schedule(standing, order: verified.order.serial)
+            let names = try replacedNames()
+            try standing.rejectAnonymousLabels { word in names.contains { $0.restored(in: word) != word } }
+        } catch let error as UserError {
+            throw WorkOrderRejectedError("\(error)")
+        }
+        try AtomicFile.write(verified.text.fileContents, to: pendingStandingOrderFile(verified.order.serial))
+    }
+
+    /// Activates the newly accepted order (a signed instruction) for recurring maintenance. It replaces the previous
+    /// order of this kind.
+    func activate(standing order: WorkOrder) throws {
+        let draft = pendingStandingOrderFile(order.serial)
+        // `draft` is the file in which a new order for recurring maintenance waits for its activation. If the file is
+        // missing, the order has already been activated.
+        guard let text = FileManager.default.contents(atPath: draft) else { return }
+        try AtomicFile.write(text, to: standingOrderFile)
+        try FileManager.default.removeItem(atPath: draft)
+    }
+
+    /// Revokes the standing order (the order for recurring maintenance). Saves the agent's state first, so that reports
+    /// show the revocation even after a crash.
+    func revokeStandingOrder(by order: WorkOrder, _ record: inout PersistedAgentState) throws {
+        guard FileManager.default.fileExists(atPath: standingOrderFile) else { return }
+        record.revocation = standingSerial.map {
+            RemoteSiteReport.WorkOrderRevocation(standingOrderSerial: $0, revokeOrderSerial: order.serial)
+        }
+        try record.write(to: recordFile)
+        try FileManager.default.removeItem(atPath: standingOrderFile)
+    }
+
+    /// The last accepted order (a signed instruction) for recurring maintenance. Nil if it was revoked. An expired
+    /// order is still returned.
+    var standingOrder: WorkOrder? { tryOrLog { try readStandingOrder()?.order } }
+    var standingSerial: Int? { standingOrder?.serial }
+
+    private func readStandingOrder() throws -> (text: SignedDocument, order: WorkOrder)? {
+        guard let file = FileManager.default.contents(atPath: standingOrderFile) else { return nil }
+        let text = try SignedDocument(fileContents: file)
+        return (text, try text.read(WorkOrder.self))
+    }
+
+    /// Returns the scheduled maintenances that an order (a signed instruction) sets up, each with its maintenance
+    /// windows. If the agent's local settings define maintenance windows, the order must not define any.
+    private func schedule(_ standing: RecurringWorkOrder, order: Int) throws -> [ScheduledMaintenance] {
+        let entries = try standing.writePlaybooks(to: "\(folder)/standing")
+        let siteSettings = try maintenance.settings()
+        if !siteSettings.windows.isEmpty, let entry = entries.first(where: { !$0.windows.isEmpty }) {
+            throw WorkOrderRejectedError("names windows for \(entry.name), and this site has its own: leave them out")
+        }
+        return try siteSettings.schedule(entries, of: "its settings", order: order, from: time.now)
+    }
+
+    /// The maintenances of the standing order (the order for recurring maintenance). Empty if the order has expired or
+    /// was revoked.
+    ///
+    /// - Throws: ``WorkOrderRejectedError`` if too few of the order's signers are still allowed to sign.
+    private func standingEntries() async throws -> [ScheduledMaintenance] {
+        guard let (text, order) = try readStandingOrder(), let standing = order.standing else { return [] }
+        if let until = order.until, time.now >= until { return [] }
+        let signers = try await signers(of: text)
+        if signers.count < settings.approvals {
+            throw WorkOrderRejectedError(
+                "\(signers.count) of \(settings.approvals) people have signed the standing order \(order.serial) "
+                    + "who may sign now: send a new one"
+            )
+        }
+        return try schedule(standing, order: order.serial)
+    }
+
+    /// Runs the scheduled maintenances that are due. Call this even after the order for recurring maintenance was
+    /// revoked, because a run that it started may be unfinished.
+    func maintain(_ record: inout PersistedAgentState) async throws {
+        guard try standingSerial != nil || MaintenanceStateFiles(in: program.stateFolder).readRecord() != nil
+        else { return }
+        let tool = MaintenanceCommandRunner(program, maintenance) {
+            [cannotFetchOrders = record.fetchError != nil] in
+            let entries = try await standingEntries()
+            if cannotFetchOrders, entries.contains(where: { $0.schedule.closing(after: time.now) != nil }) {
+                throw UserError("no orders can be fetched, and one of them may revoke the standing order")
+            }
+            return entries
+        }
+        record.maintenanceFailure = try await withStopOrderPolling(&record) { [time] in
+            var maintenance = MaintenanceScheduler(tool, time: time)
+            _ = try await maintenance.reconcile()
+            return maintenance.failure
+        }
+    }
+}

@@ -1,0 +1,135 @@
+import ClusterModel
+import Config
+import Execution
+import Rollout
+import Support
+
+/// While the agent is busy with a run, polls for orders (signed instructions) that pause or abort the run, or revoke
+/// recurring maintenance.
+extension RemoteSiteAgent {
+    func withStopOrderPolling(
+        _ record: inout PersistedAgentState,
+        _ command: [String]
+    ) async throws -> AgentCommandRunner.CommandResult {
+        try await withStopOrderPolling(&record) { [program] in try await program.run(command) }
+    }
+
+    /// Runs the long-running `work`. Meanwhile sends heartbeats and reports, and polls for orders (signed instructions)
+    /// to pause, abort or revoke maintenance.
+    ///
+    /// If the agent has to exit, the run halts safely first, and the next agent process resumes the run.
+    func withStopOrderPolling<Value: Sendable>(
+        _ record: inout PersistedAgentState,
+        _ work: @escaping @Sendable () async throws -> Value
+    ) async throws -> Value {
+        let (time, pause) = (time, min(settings.pollInterval, .seconds(60)))
+        return try await withThrowingTaskGroup(of: Value?.self) { group in
+            defer { group.cancelAll() }
+            func wait() {
+                group.addTask {
+                    try await time.sleep(until: time.now + pause)
+                    return nil
+                }
+            }
+            group.addTask { try await work() }
+            wait()
+            var (applied, lastReport) = (Set<String>(), time.now)
+            while let next = try await nextResult(&group) {
+                if let result = next { return result }
+                // A network outage must not stop the run.
+                let files = await tryOrLog { try await transport.orders() }
+                await applyStopOrders(in: files ?? [], except: &applied, &record)
+                if time.now.since(lastReport) >= settings.pollInterval {
+                    lastReport = time.now
+                    await sendHeartbeat()
+                    do { if files != nil { try await sendReport(&record) } } catch {
+                        note("evenkeel: \(error); reports again later")
+                    }
+                }
+                wait()
+            }
+            throw CancellationError()
+        }
+    }
+
+    private func nextResult<Value>(_ group: inout ThrowingTaskGroup<Value, any Error>) async throws -> Value? {
+        do { return try await group.next() } catch  where Task.isCancelled {
+            note("evenkeel: the run comes to a safe halt; the agent ends after it, and resumes it when it starts again")
+            throw error
+        }
+    }
+
+    /// Returns the orders (signed instructions) among `files` that pause or abort a run, or revoke recurring
+    /// maintenance. Includes only orders that are valid, have enough signatures and are not yet executed.
+    func stopOrders(
+        among files: [UnverifiedWorkOrder],
+        _ record: PersistedAgentState
+    ) async -> [(order: WorkOrder, digest: String)] {
+        var found: [(order: WorkOrder, digest: String)] = []
+        for file in files {
+            guard let text = tryOrLog({ try SignedDocument(fileContents: file.text) }),
+                let signers = await tryOrLog({ try await signers(of: text) }),
+                signers.count >= settings.approvals, let order = tryOrLog({ try text.read(WorkOrder.self) }),
+                order.action.isStopOrder,
+                record.isPending(stop: order, text, standing: standingSerial),
+                tryOrLog({ try order.validate(validationContext(record)) }) != nil
+            else { continue }
+            found.append((order, text.digest))
+        }
+        return found
+    }
+
+    /// Immediately applies the orders (signed instructions) that pause or abort a run, or revoke recurring maintenance.
+    /// The agent records these orders as accepted only later, after the run has halted. An error in this method does
+    /// not end the run.
+    ///
+    /// - Parameter applied: the digests of the orders that were already applied during the current work.
+    private func applyStopOrders(
+        in files: [UnverifiedWorkOrder],
+        except applied: inout Set<String>,
+        _ record: inout PersistedAgentState
+    ) async {
+        for (order, digest) in await stopOrders(among: files, record) where !applied.contains(digest) {
+            do {
+                note("evenkeel: order \(order.serial) stops the \(order.action == .revoke ? "standing order" : "run")")
+                if try await stopWork(by: order, &record) { applied.insert(digest) }
+            } catch { note("evenkeel: order \(order.serial): \(error); tries again") }
+        }
+    }
+
+    /// Applies an order (a signed instruction) to pause, abort or revoke maintenance, as far as that is possible
+    /// without cluster access. Safe to repeat.
+    ///
+    /// - Returns: true if the order took effect.
+    func stopWork(by order: WorkOrder, _ record: inout PersistedAgentState) async throws -> Bool {
+        guard order.action == .revoke else { return try await pause(by: order).failure == nil }
+        try revokeStandingOrder(by: order, &record)
+        // The recurring maintenance was revoked, so its run must stop. If the maintenance scheduler is executing the
+        // run, the scheduler stops it within seconds. But the scheduler does not supervise a run that a signed order or
+        // a user has resumed. Such a run must be paused here.
+        guard record.work != nil, let status = try await status(), status.state == "running", status.terms?.order != nil
+        else { return true }
+        return try await pause(by: order).failure == nil
+    }
+
+    /// Pauses the current run with `evenkeel pause`, on behalf of an order (a signed instruction for the agent).
+    ///
+    /// - Parameter waits: if true, returns only after the run has halted.
+    func pause(by order: WorkOrder, waits: Bool = false) async throws -> AgentCommandRunner.CommandResult {
+        let requester = "order \(order.serial)"
+        var result = try await program.run(
+            ["pause", "--by", requester] + (waits ? ["--wait"] : []) + program.stateOptions
+        )
+        if result.failure == nil { return result }
+        // The pause command failed because the run has already stopped. Treat that as success, because the run stays
+        // stopped until a signed order or a user resumes it.
+        if try await status()?.stoppedBy != nil { return AgentCommandRunner.CommandResult(output: "") }
+        guard standingSerial != nil else { return result }
+        // No run is active, but the maintenance scheduler may be about to start one. Leave a pause request for the
+        // scheduler.
+        try MaintenanceStateFiles(in: program.stateFolder).requestPause(by: requester)
+        result.failure =
+            "no run was at work, so only a window that is open now is skipped: to end the standing order, revoke it"
+        return result
+    }
+}

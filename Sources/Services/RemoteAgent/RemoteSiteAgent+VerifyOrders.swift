@@ -1,0 +1,94 @@
+import Config
+import Foundation
+import LibCrypto
+import Support
+
+/// An order (an instruction for the agent) that has enough valid signatures.
+struct VerifiedWorkOrder {
+    var incoming: UnverifiedWorkOrder
+    var text: SignedDocument
+    var order: WorkOrder
+    var signers: [String]
+
+    /// A one-line description of the signed order, for the log.
+    var summary: String {
+        "\(incoming.name): order \(order.serial), \(order.action.rawValue), signed by \(signers.joined(separator: ", "))"
+    }
+
+    /// The key that sorts orders (signed instructions for the agent) by serial number. With equal numbers, pause, abort
+    /// and revoke orders come last, so that they override the others. If an order arrives twice, the copy with attached
+    /// files comes first.
+    fileprivate var sortKey: (Int, Int, Int) {
+        (order.serial, order.action.isStopOrder ? 1 : 0, incoming.bundle == nil ? 1 : 0)
+    }
+}
+
+extension RemoteSiteAgent {
+    /// Returns the new orders (instructions for the agent) that have enough signatures, sorted by serial number. Orders
+    /// that the agent has already processed remain in the source folder or repository, so this method skips them.
+    func verifiedOrders(
+        _ files: [UnverifiedWorkOrder],
+        _ record: inout PersistedAgentState
+    ) async throws -> [VerifiedWorkOrder] {
+        var verified: [VerifiedWorkOrder] = []
+        record.unsigned = []
+        for file in files where !record.rejectedDigests.contains(Self.digest(file)) {
+            do {
+                let text = try SignedDocument(fileContents: file.text)
+                let signers = try await signers(of: text)
+                // Do not parse the order before at least one signature is verified.
+                guard !signers.isEmpty else {
+                    throw WorkOrderRejectedError(
+                        "0 of \(settings.approvals) people have signed it\(WorkOrderSignatures.unknownSignersHint(of: text))"
+                    )
+                }
+                let order = try text.read(WorkOrder.self)
+                guard try isUnprocessed(order, text, record) else { continue }
+                if signers.count >= settings.approvals {
+                    verified.append(VerifiedWorkOrder(incoming: file, text: text, order: order, signers: signers))
+                } else {
+                    recordMissingSignatures(file, signers, &record)
+                }
+            } catch let rejection as WorkOrderRejectedError {
+                reject(file, rejection, &record)
+            }
+        }
+        return verified.sorted { $0.sortKey < $1.sortKey }
+    }
+
+    private func isUnprocessed(_ order: WorkOrder, _ text: SignedDocument, _ record: PersistedAgentState) throws -> Bool
+    {
+        if order.action.isStopOrder { return record.isPending(stop: order, text, standing: standingSerial) }
+        if record.hasSerialConflict(order, text) { throw WorkOrderRejectedError(usedSerial: order.serial) }
+        return order.serial > record.serial
+    }
+
+    func signers(of text: SignedDocument) async throws -> [String] {
+        guard let signers = settings.signers else {
+            throw UserError("orders.signers: names no file: without it no order can be believed")
+        }
+        return try await WorkOrderSignatures.signers(of: text, as: .order, allowed: signers)
+    }
+
+    /// Records that an order (an instruction for the agent) has too few signatures. More people may still sign it.
+    private func recordMissingSignatures(
+        _ file: UnverifiedWorkOrder,
+        _ signers: [String],
+        _ record: inout PersistedAgentState
+    ) {
+        let hint = WorkOrderSignatures.patternSignerHint(about: signers)
+        let reason = "\(signers.count) of \(settings.approvals) people have signed it\(hint)"
+        note("evenkeel: \(file.name): waits: \(reason)")
+        record.unsigned?.append(RemoteSiteReport.WorkOrderFailure(order: file.name, reason: reason))
+    }
+
+    /// Logs and reports that an order (a signed instruction for the agent) was rejected. The agent checks the order
+    /// again later only if the reason is temporary.
+    func reject(_ file: UnverifiedWorkOrder, _ rejection: WorkOrderRejectedError, _ record: inout PersistedAgentState) {
+        note("evenkeel: \(file.name): refused: \(rejection)")
+        record.addFailure(file.name, "\(rejection)")
+        if !rejection.isTemporary { record.rejectedDigests.insert(Self.digest(file)) }
+    }
+
+    private static func digest(_ file: UnverifiedWorkOrder) -> String { SHA256.digest(of: file.text).hexadecimal }
+}

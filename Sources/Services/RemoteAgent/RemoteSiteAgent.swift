@@ -1,0 +1,207 @@
+package import Config
+import Foundation
+package import Support
+
+/// The agent at a closed site (a site that accepts no connections from outside). It fetches and executes orders, which
+/// are signed instructions such as "run this plan", and sends reports back.
+///
+/// The agent may be killed at any time. So it saves each action in its state file before it acts, and every action is
+/// safe to repeat.
+package struct RemoteSiteAgent: Sendable {
+    let settings: RemoteAgentSettings
+    let transport: any WorkOrderTransport
+    package let cluster: AgentClusterInfo
+    /// The folder of the agent's own files.
+    let folder: String
+    package let program: AgentCommandRunner
+    package let maintenance: any ScheduledMaintenanceContext
+    let release: String
+    let time: any WallClock
+    let note: @Sendable (String) -> Void
+
+    /// Creates the agent.
+    ///
+    /// - Parameters:
+    ///   - from: the folder, repository or server from which the agent fetches its orders (signed instructions).
+    ///   - program: starts Evenkeel commands. The agent's folder is inside the state folder of these commands.
+    ///   - maintenance: the local settings that recurring maintenance needs.
+    ///   - release: the Evenkeel version, for reports.
+    ///   - authorities: a file with additional CA certificates. Nil for none.
+    ///   - note: logs what the agent does.
+    package init(
+        _ settings: RemoteAgentSettings,
+        from: String,
+        cluster: AgentClusterInfo,
+        program: AgentCommandRunner,
+        maintenance: any ScheduledMaintenanceContext,
+        release: String,
+        authorities: String?,
+        time: some WallClock,
+        note: @escaping @Sendable (String) -> Void
+    ) {
+        folder = Self.folder(in: program.stateFolder)
+        transport = WorkOrderTransportFactory.make(settings, from: from, folder: folder, authorities: authorities)
+        (self.settings, self.cluster, self.program) = (settings, cluster, program)
+        (self.maintenance, self.release, self.time, self.note) = (maintenance, release, time, note)
+    }
+
+    private static func folder(in runs: String) -> String { "\(runs)/agent" }
+    static func recordFile(in runs: String) -> String { "\(folder(in: runs))/agent.json" }
+
+    var recordFile: String { Self.recordFile(in: program.stateFolder) }
+    var site: String { settings.site ?? cluster.name }
+
+    /// Polls once: processes the new orders (signed instructions) by serial number, then sends a status report.
+    package func poll() async throws {
+        let lock = try AgentInstanceLock(in: folder)
+        var record = try PersistedAgentState.read(from: recordFile)
+        record.cluster = cluster
+        await sendHeartbeat()
+        if let work = record.work, cluster.connectionError == nil {
+            try await resumeInterrupted(work, &record)
+            try await finish(&record)
+        }
+        var orders = try await verifiedOrders(try await fetchOrders(&record), &record)
+        if record.isNew == true { rejectOrdersOlderThanAgent(&orders, &record) }
+        rejectStoppedOrders(&orders, &record)
+        for verified in orders {
+            // Stop here if the order has replaced the agent's executable. The new executable has already sent a report.
+            if try await process(verified, &record) { return }
+        }
+        try await maintain(&record)
+        record.latestSeenTime = max(record.latestSeenTime, time.now)
+        try await sendReport(&record)
+        _ = consume lock
+    }
+
+    /// Executes or rejects an order (a signed instruction for the agent).
+    ///
+    /// - Returns: true if the order has replaced the agent's executable.
+    private func process(_ verified: VerifiedWorkOrder, _ record: inout PersistedAgentState) async throws -> Bool {
+        let (name, order) = (verified.incoming.name, verified.order)
+        if order.action.isStopOrder, !record.isPending(stop: order, verified.text, standing: standingSerial) {
+            return false
+        }
+        do {
+            try order.validate(validationContext(record))
+            if cluster.connectionError != nil { return try await processWithoutCluster(verified, &record) }
+            if try await installProgram(of: verified, &record) { return true }
+            try await prepareFiles(of: verified)
+        } catch let rejection as WorkOrderRejectedError {
+            reject(verified.incoming, rejection, &record)
+            return false
+        }
+        note("evenkeel: \(verified.summary)")
+        // Mark the signed order as used before executing it. So the same order cannot be replayed, even after a
+        // failure.
+        record.markAccepted(order, verified.text)
+        record.latestSeenTime = max(record.latestSeenTime, time.now)
+        let work = PersistedAgentState.ActiveWorkOrder(name: name, order: order, runBefore: try await status()?.marker)
+        record.work = work
+        try record.write(to: recordFile)
+        let isUpdated = try await execute(work, &record)
+        try await finish(&record)
+        return isUpdated
+    }
+
+    /// Handles an order (a signed instruction) while the cluster is unreachable. Pause, abort and revoke orders take
+    /// effect immediately. Other orders are postponed: an order can be executed only once, and an attempt without the
+    /// cluster would waste it.
+    private func processWithoutCluster(
+        _ verified: VerifiedWorkOrder,
+        _ record: inout PersistedAgentState
+    ) async throws -> Bool {
+        if verified.order.action.isStopOrder { _ = try await stopWork(by: verified.order, &record) }
+        record.unsigned?.append(
+            RemoteSiteReport.WorkOrderFailure(order: verified.incoming.name, reason: "the cluster is away")
+        )
+        return false
+    }
+
+    /// Rejects all orders (signed instructions) that already exist at the agent's first poll. An earlier agent may have
+    /// executed them before its state file was lost. The exception is an order that revokes the active recurring
+    /// maintenance.
+    private func rejectOrdersOlderThanAgent(_ orders: inout [VerifiedWorkOrder], _ record: inout PersistedAgentState) {
+        record.serial = orders.map(\.order.serial).max() ?? 0
+        (record.lastStartSerial, record.isNew) = (record.serial + 1, nil)
+        let rejection = WorkOrderRejectedError(
+            "is older than this agent, which cannot know whether it was carried out: make it again with "
+                + "`--serial \(record.serial + 1)`"
+        )
+        func revokes(_ verified: VerifiedWorkOrder) -> Bool {
+            verified.order.action == .revoke && standingSerial.map { verified.order.serial >= $0 } == true
+        }
+        for verified in orders where !revokes(verified) { reject(verified.incoming, rejection, &record) }
+        orders = orders.filter(revokes)
+    }
+
+    /// Rejects an order (a signed instruction) to start or resume a run, if a later order to pause or abort was fetched
+    /// with it. So no node is drained needlessly.
+    private func rejectStoppedOrders(_ orders: inout [VerifiedWorkOrder], _ record: inout PersistedAgentState) {
+        let valid = orders.map(\.order).filter { order in
+            tryOrLog { try order.validate(validationContext(record)) } != nil
+        }
+        guard let last = valid.last(where: { $0.action.startsWork || $0.action.stopsRun }), last.action.stopsRun else {
+            return
+        }
+        func isStopped(_ verified: VerifiedWorkOrder) -> Bool {
+            [.run, .resume].contains(verified.order.action) && verified.order.serial <= last.serial
+        }
+        let rejection = WorkOrderRejectedError(
+            "order \(last.serial) has stopped it before it began: make it again if it is to run"
+        )
+        for verified in orders where isStopped(verified) { reject(verified.incoming, rejection, &record) }
+        orders.removeAll(where: isStopped)
+    }
+
+    /// Fetches the agent's orders (signed instructions). If fetching fails, still sends a report, and notifies the
+    /// hooks that no maintenance can start.
+    private func fetchOrders(_ record: inout PersistedAgentState) async throws -> [UnverifiedWorkOrder] {
+        do {
+            let orders = try await transport.orders()
+            record.fetchError = nil
+            return orders
+        } catch  where !Task.isCancelled {
+            record.fetchError = "\(error)"
+            await tryOrLog { try await maintain(&record) }
+            await tryOrLog { try await sendReport(&record) }
+            throw error
+        }
+    }
+
+    func sendHeartbeat() async { await maintenance.sendHeartbeat(of: "evenkeel agent", at: time.now) }
+
+    /// Makes the agent accept the current system time as correct. Normally, the agent distrusts a clock that has gone
+    /// backwards. So a user must request this after setting back a clock that was ahead.
+    package func trustClock() throws {
+        var record = try PersistedAgentState.read(from: recordFile)
+        record.latestSeenTime = time.now
+        try record.write(to: recordFile)
+    }
+
+    /// The test that a new executable must pass during a self-update. The new executable fetches the agent's orders
+    /// (signed instructions) and sends a report. The old executable waits for that report.
+    package func runTrial() async throws {
+        var record = try PersistedAgentState.read(from: recordFile)
+        _ = try await transport.orders()
+        // Forget the last report, so that the next report gets a new number. During a self-update, the new executable
+        // passes its test only if the report number has increased.
+        record.lastReportDigests = nil
+        try await sendReport(&record)
+    }
+
+    func validationContext(_ record: PersistedAgentState) -> WorkOrder.ValidationContext {
+        WorkOrder.ValidationContext(
+            lastSerial: record.serial,
+            cluster: cluster.identity,
+            now: time.now,
+            latestSeenTime: record.latestSeenTime
+        )
+    }
+
+    private func finish(_ record: inout PersistedAgentState) async throws {
+        try await removeFilesIfRunEnded()
+        record.work = nil
+        try record.write(to: recordFile)
+    }
+}

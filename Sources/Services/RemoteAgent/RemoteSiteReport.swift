@@ -1,0 +1,141 @@
+package import ClusterModel
+
+/// The status report that the agent sends from a closed site (a site that accepts no connections from outside).
+package struct RemoteSiteReport: Hashable, Sendable, Codable {
+    package struct WorkOrderFailure: Hashable, Sendable, Codable {
+        package var order: String
+        package var reason: String
+
+        package init(order: String, reason: String) { (self.order, self.reason) = (order, reason) }
+    }
+
+    /// The status of the last run, as in `evenkeel status --output json`.
+    package struct Run: Hashable, Sendable, Codable {
+        package var run: String
+        package var state: String
+        package var reason: String?
+        package var nodesDone: Int
+        package var nodesTotal: Int
+        /// The number of nodes that the run has cordoned and not yet uncordoned. Nil in reports of older versions.
+        package var nodesCordoned: Int?
+        /// The reason why the run has stopped: `window`, `service`, `crash`, `person` or `failure`. `window` refers to
+        /// the maintenance window. `service` means that the long-running Evenkeel process that started the run was
+        /// stopped.
+        package var stoppedBy: String?
+        /// The name of the scheduled maintenance that started the run.
+        package var maintenance: String?
+
+        package init(run: String, state: String, reason: String?, nodesDone: Int, nodesTotal: Int) {
+            (self.run, self.state, self.reason) = (run, state, reason)
+            (self.nodesDone, self.nodesTotal) = (nodesDone, nodesTotal)
+        }
+    }
+
+    package struct WorkOrderRevocation: Hashable, Sendable, Codable {
+        package var standingOrderSerial: Int
+        package var revokeOrderSerial: Int
+
+        private enum CodingKeys: String, CodingKey {
+            case standingOrderSerial = "standing"
+            case revokeOrderSerial = "by"
+        }
+    }
+
+    /// The availability of the workloads over the last 30 days.
+    package struct AvailabilitySummary: Hashable, Sendable, Codable {
+        package var at: Instant
+        /// The availability of all workloads together, from 0 to 1. Nil if nothing was observed.
+        package var availability: Double?
+        package var objectives: [SLOResult]
+        /// The fraction of the reported period in which availability was measured, from 0 to 1. Nil in reports of older
+        /// versions.
+        package var coverage: Double?
+
+        package init(at: Instant, availability: Double?, objectives: [SLOResult]) {
+            (self.at, self.availability, self.objectives) = (at, availability, objectives)
+        }
+    }
+
+    /// The result of one availability objective (SLO). Workload names are left out, so that they are not sent outside.
+    package struct SLOResult: Hashable, Sendable, Codable {
+        package var target: Double
+        package var availability: Double?
+        /// Whether the availability objective is met. Nil if there are no measurements.
+        package var isMet: Bool?
+
+        package init(target: Double, availability: Double?, isMet: Bool?) {
+            (self.target, self.availability, self.isMet) = (target, availability, isMet)
+        }
+
+        private enum CodingKeys: String, CodingKey {
+            case target, availability
+            case isMet = "kept"
+        }
+    }
+
+    package var apiVersion = "evenkeel/v1"
+    package var kind = "SiteReport"
+    package var site: String
+    /// The report's sequence number. A report replaces an earlier one with the same number. A gap in the numbers means
+    /// a lost report.
+    package var number: Int
+    package var at: Instant
+    package var release: String
+    package var clusterName: String
+    /// The ID of the cluster. An order (a signed instruction for the agent) must have this ID in its `cluster` field.
+    package var identity: String
+    /// The serial number of the last order (a signed instruction) that the agent has accepted.
+    package var serial: Int
+    /// The serial number of the active order (a signed instruction) for recurring maintenance. Nil if there is none.
+    package var standingOrderSerial: Int?
+    /// When the order (a signed instruction) for recurring maintenance expires or has expired. Nil if it never expires.
+    package var standingOrderExpiry: Instant?
+    /// Set if the last order (a signed instruction) for recurring maintenance was revoked.
+    package var revocation: WorkOrderRevocation?
+    /// The status of the scheduled maintenances. Nil if the agent has never run a scheduled maintenance.
+    package var maintenance: MaintenanceStatusReport?
+    /// When the agent's client certificate expires. Nil if it has none.
+    package var certificateExpiry: Instant?
+    /// The reason why the agent cannot reach its cluster now.
+    package var clusterError: String?
+    package var run: Run?
+    package var availability: AvailabilitySummary?
+    /// The orders (signed instructions for the agent) that were rejected or have failed since the previous report.
+    package var failures: [WorkOrderFailure] = []
+    /// Informational messages of the agent. The reader of the report need not act on them.
+    package var notes: [String]?
+    /// The orders (instructions for the agent) that need more signatures before the agent executes them.
+    package var unsigned: [WorkOrderFailure]?
+    /// The reason why the agent cannot fetch its orders (signed instructions) now.
+    package var fetchError: String?
+    /// The number of findings for each check of `evenkeel doctor`. The names of the affected objects are left out.
+    package var findings: [String]?
+
+    package init(
+        site: String,
+        number: Int,
+        at: Instant,
+        release: String,
+        clusterName: String,
+        identity: String,
+        serial: Int
+    ) {
+        (self.site, self.number, self.at, self.release) = (site, number, at, release)
+        (self.clusterName, self.identity, self.serial) = (clusterName, identity, serial)
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case apiVersion, kind, site, number, at, release, clusterName, identity, serial
+        case standingOrderSerial = "standing"
+        case standingOrderExpiry = "standingUntil"
+        case revocation, maintenance
+        case certificateExpiry = "certificateEnds"
+        case clusterError = "clusterTrouble"
+        case run
+        case availability = "service"
+        case failures = "refusals"
+        case notes, unsigned
+        case fetchError = "deafness"
+        case findings
+    }
+}

@@ -1,0 +1,86 @@
+package import ClusterModel
+import Foundation
+import Support
+
+/// Loads site reports from a folder, in which each is stored as `SITE/NUMBER.json`.
+package struct RemoteSiteReportFolder {
+    /// The loaded reports that count as authentic, unsorted. If signatures are checked, each report is signed by the
+    /// site that it describes.
+    package private(set) var reports: [RemoteSiteReport] = []
+    /// The sites whose last report lacks the site's own signature. Maps each site name to the path of that report.
+    package private(set) var unsigned: [String: String] = [:]
+
+    static let snapshotSuffix = "-snapshot.json.gz"
+
+    /// Loads the reports of one site (a remote location with an Evenkeel agent). The folder has the site's name.
+    ///
+    /// - Parameter signers: an `allowed_signers` file with each site's key under the site's name. With nil, signatures
+    ///   are not checked.
+    package init(ofSiteIn folder: String, signers: String?, now: Instant) async throws {
+        try await add(folder, signers: signers, now: now)
+    }
+
+    /// Loads the reports of all sites. Each site has its own subfolder.
+    package init(ofSitesIn folder: String, signers: String?, now: Instant) async throws {
+        for path in Self.paths(in: folder) { try await add(path, signers: signers, now: now) }
+    }
+
+    /// The newest report. Nil if there is none.
+    package func latest(now: Instant) -> RemoteSiteReport? { Self.sortedByTime(reports, now: now).last }
+
+    /// The files of a site's anonymous snapshots, the newest first.
+    package static func snapshots(in folder: String) -> [String] {
+        paths(in: folder).filter { $0.hasSuffix(snapshotSuffix) }.reversed()
+    }
+
+    /// Sorts the reports of one site by time, not by number: an agent that has lost its state counts from 1 again.
+    static func sortedByTime(_ reports: [RemoteSiteReport], now: Instant) -> [RemoteSiteReport] {
+        reports.sorted { sortKey(of: $0, now: now) < sortKey(of: $1, now: now) }
+    }
+
+    /// A report with a time in the future sorts as the oldest, because the site's clock was wrong when it was written.
+    private static func sortKey(of report: RemoteSiteReport, now: Instant) -> (Instant, Int) {
+        (report.at > now + .seconds(300) ? Instant(milliseconds: 0) : report.at, report.number)
+    }
+
+    private static func paths(in folder: String) -> [String] {
+        (tryOrLog { try FileManager.default.contentsOfDirectory(atPath: folder) } ?? []).sorted().map {
+            "\(folder)/\($0)"
+        }
+    }
+
+    /// Loads the reports in the folder of one site (a remote location with an agent). Skips unsigned reports, such as
+    /// those from before the site had a signing key.
+    private mutating func add(_ folder: String, signers: String?, now: Instant) async throws {
+        let site = URL(fileURLWithPath: folder).standardizedFileURL.lastPathComponent
+        var last: (rank: (Instant, Int), unsigned: String?)?
+        for path in Self.paths(in: folder) where path.hasSuffix(".json") {
+            guard let data = FileManager.default.contents(atPath: path),
+                let text = tryOrLog({ try SignedDocument(fileContents: data) }),
+                let report = tryOrLog({ try text.read(RemoteSiteReport.self) })
+            else { continue }
+            var isTrusted = true
+            if let signers {
+                // Trust a report only if it is signed by the site that it describes. One site must not be able to sign
+                // reports for another site.
+                let names = try await WorkOrderSignatures.signers(of: text, as: .report, allowed: signers)
+                isTrusted = report.site == site && names.contains(site)
+            }
+            if isTrusted { reports.append(report) }
+            let rank = Self.sortKey(of: report, now: now)
+            if last.map({ $0.rank < rank }) ?? true { last = (rank, isTrusted ? nil : path) }
+        }
+        unsigned[site] = last?.unsigned
+    }
+
+    /// Checks that the last report of each site (a remote location with an agent) is signed by that site.
+    ///
+    /// - Throws: `UserError` if such a signature is missing.
+    package func requireSignatures() throws {
+        if unsigned.isEmpty { return }
+        let lines = unsigned.sorted { $0.key < $1.key }.map { "\($0.value) is not signed by \($0.key)" }
+        throw UserError(
+            "\(lines.joined(separator: "; ")): set `orders.key` at the site, and list its public key under the site's name"
+        )
+    }
+}

@@ -1,0 +1,181 @@
+package import ClusterModel
+import Reporting
+
+/// The status of one site (a remote location with an Evenkeel agent), summarized from the agent's reports. Used for the
+/// table, the HTML page and the JSON output.
+package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
+    package var site: String
+    package var cluster: String
+    /// The ID of the cluster. An order (a signed instruction for the agent) must have this ID in its `cluster` field.
+    package var identity: String
+    package var lastReportAt: Instant
+    /// True if the last report is more than two hours old.
+    package var isSilent: Bool
+    package var release: String
+    /// The serial number of the last order (a signed instruction) that the site's agent has accepted.
+    package var serial: Int
+    /// The measured availability, compared with the objectives.
+    package var availability: RemoteSiteReport.AvailabilitySummary?
+    /// For each scheduled maintenance of the site: the result of its last maintenance window, and its last success.
+    package var maintenance: MaintenanceStatusReport?
+    /// The days until the agent's client certificate expires. Negative if it has expired.
+    package var certificateDaysLeft: Int?
+    /// The most recent runs, newest first.
+    package var runs: [RemoteSiteReport.Run]
+    /// What the site's agent is waiting for, as text lines. Lists the orders (instructions) that need more signatures,
+    /// and the reason why the current run waits.
+    package var waiting: [String]
+    /// Problems that need a person, the most severe first.
+    package var problems: [String]
+    /// Informational messages about the last order (a signed instruction for the agent). The user need not act on them.
+    package var notes: [String]
+    /// The findings of the last cluster health check that the agent was asked to run.
+    package var findings: [String]?
+
+    /// A site without a report for this long counts as silent.
+    private static let silenceThreshold = Duration.seconds(2 * 3600)
+    private static let maxShownRuns = 5
+    /// Warn when the certificate expires within this many days. `evenkeel doctor` uses the same threshold.
+    private static let certificateWarningDays = 30
+
+    /// Summarizes the reports of one site. Returns nil if there are no reports.
+    ///
+    /// - Parameter reports: the reports of the site, in any sequence.
+    package init?(_ reports: [RemoteSiteReport], now: Instant) {
+        let reports = RemoteSiteReportFolder.sortedByTime(reports, now: now)
+        guard let last = reports.last else { return nil }
+        (site, cluster, identity, lastReportAt) = (last.site, last.clusterName, last.identity, last.at)
+        (release, serial, availability) = (last.release, last.serial, last.availability)
+        isSilent = now.since(last.at) > Self.silenceThreshold
+        findings = reports.last { $0.findings != nil }?.findings
+        notes = reports.last { $0.serial == last.serial && $0.notes != nil }?.notes ?? []
+        runs = Self.runs(reports)
+        waiting = (last.unsigned ?? []).map { "\($0.order): \($0.reason)" }
+        problems = isSilent ? ["it is silent"] : []
+        if let fetchError = last.fetchError { problems.append("it gets no orders: \(fetchError)") }
+        if let clusterError = last.clusterError { problems.append("it cannot reach its cluster: \(clusterError)") }
+        if let run = last.run { add(run) }
+        addStandingOrder(of: last, now: now)
+        addMaintenance(of: last)
+        if let end = last.certificateExpiry { addCertificate(endingAt: end, now: now) }
+        for missed in (last.availability?.objectives ?? []).filter({ $0.isMet == false }) {
+            let (actual, target) = (
+                ReportNumberFormatter.percent(missed.availability), ReportNumberFormatter.percent(missed.target)
+            )
+            problems.append("workloads were available for \(actual) of the time, and the objective is \(target)")
+        }
+        // List an order (a signed instruction) as a problem only if it was rejected after the last accepted order.
+        // Earlier rejections no longer matter. Orders that only need more signatures are not problems either.
+        let unsigned = Set((last.unsigned ?? []).map(\.order))
+        var seen: Set<String> = []
+        for failure in reports.filter({ $0.serial == last.serial }).reversed().flatMap({ $0.failures.reversed() })
+        where !unsigned.contains(failure.order) && seen.insert(failure.order).inserted {
+            problems.append("\(failure.order): \(failure.reason)")
+        }
+    }
+
+    private mutating func add(_ run: RemoteSiteReport.Run) {
+        if run.state == "running" {
+            if let reason = run.reason { waiting.append("\(run.run): \(reason)") }
+            return
+        }
+        // A stopped run resumes automatically only if a scheduled maintenance has started it.
+        if run.maintenance != nil, run.stoppedBy == "window" {
+            waiting.append("\(run.run) waits for its next window")
+        } else if run.maintenance != nil, run.stoppedBy == "service" {
+            waiting.append("\(run.run) waits for the agent to continue it")
+        } else if run.state == "paused" {
+            problems.append("\(run.run) waits for a person: \(run.reason ?? "it was paused")")
+        } else if ["halted", "brokenOff"].contains(run.state) {
+            problems.append(run.reason ?? "the run has stopped")
+        }
+        if let cordoned = run.nodesCordoned, cordoned > 0 {
+            problems.append("\(run.run) has left \(cordoned.counted("node")) cordoned")
+        }
+    }
+
+    private mutating func addCertificate(endingAt end: Instant, now: Instant) {
+        let days = Int((Double(end.since(now).components.seconds) / 86_400).rounded(.down))
+        certificateDaysLeft = days
+        if days < 0 {
+            problems.append("its client certificate has ended: renew it")
+        } else if days < Self.certificateWarningDays {
+            problems.append("its client certificate ends in \(days.counted("day")): renew it")
+        }
+    }
+
+    private static func runs(_ reports: [RemoteSiteReport]) -> [RemoteSiteReport.Run] {
+        var runs: [RemoteSiteReport.Run] = []
+        for run in reports.reversed().compactMap(\.run) where !runs.contains(where: { $0.run == run.run }) {
+            runs.append(run)
+        }
+        return Array(runs.prefix(maxShownRuns))
+    }
+
+    /// The status of all sites, sorted by name.
+    ///
+    /// - Parameter unsigned: the sites whose last report has no valid signature.
+    package static func all(
+        _ reports: [RemoteSiteReport],
+        unsigned: Set<String> = [],
+        now: Instant
+    ) -> [RemoteSiteStatus] {
+        var entries = Dictionary(grouping: reports, by: \.site).values.compactMap { RemoteSiteStatus($0, now: now) }
+        for index in entries.indices where unsigned.contains(entries[index].site) {
+            entries[index].problems.insert("its last report is not signed with its key", at: 0)
+        }
+        return entries.sorted { $0.site < $1.site }
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case site, cluster, identity
+        case lastReportAt = "heard"
+        case isSilent, release, serial
+        case availability = "service"
+        case maintenance, certificateDaysLeft, runs, waiting
+        case problems = "troubles"
+        case notes, findings
+    }
+}
+
+extension RemoteSiteStatus {
+    /// A word for the site's overall state, and the display style of that word. All output formats use both.
+    var state: (word: String, style: String) {
+        problems.isEmpty ? waiting.isEmpty ? ("good", "good") : ("waits", "warn") : ("needs you", "bad")
+    }
+}
+
+extension [RemoteSiteStatus] {
+    /// The sites, sorted by urgency. Sites with problems come first, then sites that wait for something such as a
+    /// signature, then the rest.
+    var sortedByUrgency: [RemoteSiteStatus] {
+        let ranks = ["needs you": 0, "waits": 1]
+        return enumerated().sorted {
+            (ranks[$0.element.state.word] ?? 2, $0.offset) < (ranks[$1.element.state.word] ?? 2, $1.offset)
+        }.map(\.element)
+    }
+}
+
+extension RemoteSiteReport.Run {
+    /// The run's state and progress in one line, for example `finished, 4 of 4 nodes`.
+    var summaryText: String { "\(state == "brokenOff" ? "crashed" : state), \(nodesDone) of \(nodesTotal) nodes" }
+}
+
+extension RemoteSiteReport.AvailabilitySummary {
+    /// The availability as a percentage, or "not known" if too little of the time was observed.
+    var availabilityText: String {
+        guard let availability else { return "no data" }
+        if let coverage, !MonitoringCoverageThreshold.isEnough(coverage) { return "not known" }
+        return ReportNumberFormatter.percent(availability)
+    }
+
+    /// True if no objective was missed.
+    var areObjectivesMet: Bool { objectives.allSatisfy { $0.isMet != false } }
+
+    /// How many availability objectives are met, for example `2 of 3 kept`. Empty if there are no objectives.
+    var objectivesText: String {
+        let known = objectives.compactMap(\.isMet)
+        if known.isEmpty { return objectives.isEmpty ? "" : "no data" }
+        return "\(known.count(where: \.self)) of \(known.count) kept"
+    }
+}

@@ -1,0 +1,110 @@
+import Foundation
+import Subprocess
+import Support
+import SystemPackage
+
+/// Signs and verifies orders (instructions for `evenkeel agent`) and the agent's reports. Uses SSH signatures
+/// (`ssh-keygen -Y`), so that existing SSH keys and tools can be used.
+package enum WorkOrderSignatures {
+    /// The SSH signature namespace: one for orders and one for reports. So a signature on a report cannot be used for
+    /// an order, or the reverse.
+    package enum SignatureNamespace: String {
+        case order = "order@evenkeel"
+        case report = "report@evenkeel"
+    }
+
+    private static let maxOutputBytes = 1 << 20
+
+    /// Signs the document with `ssh-keygen`, and returns the document with the added signature.
+    ///
+    /// - Parameter key: the path of a private key, or of a public key whose private key an SSH agent holds.
+    package static func sign(
+        _ text: SignedDocument,
+        as purpose: SignatureNamespace,
+        with key: String
+    ) async throws -> SignedDocument {
+        let result = try await run(["-Y", "sign", "-q", "-n", purpose.rawValue, "-f", key], text.payload)
+        guard result.isDone else { throw UserError("\(key): cannot sign: \(result.words)") }
+        var signed = text
+        signed.add(result.output)
+        return signed
+    }
+
+    /// The distinct names of the valid signers, according to an `allowed_signers` file (see ssh-keygen(1)).
+    ///
+    /// A simple file with only Ed25519 keys is checked in this process. Any other file is passed to `ssh-keygen`.
+    package static func signers(
+        of text: SignedDocument,
+        as purpose: SignatureNamespace,
+        allowed file: String
+    ) async throws -> [String] {
+        guard FileManager.default.isReadableFile(atPath: file) else {
+            throw UserError(
+                "\(file): cannot be read: list there who may sign, as in ssh-keygen(1), ALLOWED SIGNERS"
+            )
+        }
+        let plain = AllowedSignersFile(try String(contentsOfFile: file, encoding: .utf8))
+        guard let plain else { return try await signersByKeygen(of: text, as: purpose, allowed: file) }
+        // This `allowed_signers` file lists only Ed25519 keys, so signatures of other key types are ignored.
+        let signatures = text.signatures.compactMap(SSHSignature.init(armour:))
+        let valid = signatures.filter { $0.isValid(for: text.payload, as: purpose.rawValue) }
+        return Set(valid.compactMap { plain.name(of: $0.signer, for: purpose.rawValue) }).sorted()
+    }
+
+    /// A hint for the error message when a document has no signature from an allowed signer. The hint lists the
+    /// fingerprints of the keys that have signed.
+    static func unknownSignersHint(of text: SignedDocument) -> String {
+        let keys = Set(text.signatures.compactMap(SSHSignature.fingerprint)).sorted()
+        if keys.isEmpty { return "" }
+        return
+            "; signed with \(keys.joined(separator: ", ")), which is not among those who may sign, or for another text"
+    }
+
+    /// A hint for the error message when an order (an instruction for the agent) has too few signatures. All people who
+    /// match one pattern in `allowed_signers`, such as `*@example.com`, count as one signer. The reason is that
+    /// `ssh-keygen` reports only the pattern.
+    package static func patternSignerHint(about signers: [String]) -> String {
+        guard let pattern = signers.first(where: { $0.contains("*") || $0.contains("?") }) else { return "" }
+        return "; \(pattern) counts as one person: list each by name among those who may sign"
+    }
+
+    /// The distinct names of the valid signers, as verified by `ssh-keygen`.
+    static func signersByKeygen(
+        of text: SignedDocument,
+        as purpose: SignatureNamespace,
+        allowed file: String
+    ) async throws -> [String] {
+        let signatureFile = FileManager.default.temporaryDirectory.appending(path: "evenkeel-\(UUID().uuidString).sig")
+        defer { tryOrLog { try FileManager.default.removeItem(at: signatureFile) } }
+        var found: Set<String> = []
+        for signature in text.signatures {
+            try Data(signature.utf8).write(to: signatureFile)
+            let names = try await run(["-Y", "find-principals", "-s", signatureFile.path, "-f", file], Data())
+            for name in names.output.split(whereSeparator: \.isNewline).map(String.init) where names.isDone {
+                let words = ["-Y", "verify", "-f", file, "-I", name, "-n", purpose.rawValue, "-s", signatureFile.path]
+                guard try await run(words, text.payload).isDone else { continue }
+                // One key counts as one person, even if it is listed under several names.
+                found.insert(name)
+                break
+            }
+        }
+        return found.sorted()
+    }
+
+    private static func run(
+        _ arguments: [String],
+        _ input: Data
+    ) async throws -> (isDone: Bool, output: String, words: String) {
+        // Ignore SIGPIPE, so that a closed pipe does not end this process.
+        signal(SIGPIPE, SIG_IGN)
+        let result = try await Subprocess.run(
+            .name("ssh-keygen"),
+            arguments: Arguments(arguments),
+            input: try .file(of: input),
+            output: .string(limit: maxOutputBytes),
+            error: .string(limit: maxOutputBytes)
+        )
+        let words = result.standardError.split(whereSeparator: \.isNewline).last.map(String.init) ?? "ssh-keygen failed"
+        return (result.terminationStatus.isSuccess, result.standardOutput, words)
+    }
+}

@@ -1,0 +1,119 @@
+import Config
+import Foundation
+import HTTP
+import Support
+
+/// An order (a signed instruction for the agent) that was fetched, but whose signatures are not yet verified.
+struct UnverifiedWorkOrder: Sendable {
+    /// The name of the order's file.
+    var name: String
+    /// The order with its signatures.
+    var text: Data
+    /// The archive that contains the order and its files. Nil if the order came as a plain file.
+    var bundle: IncomingWorkOrderBundle?
+}
+
+/// The files that come with an order (a signed instruction for the agent). The files are fetched only after the order
+/// is verified.
+struct IncomingWorkOrderBundle: Sendable {
+    var fetch: @Sendable () async throws -> WorkOrderBundle
+}
+
+/// Fetches orders (signed instructions) for the agent, and delivers the agent's reports. The agent opens all
+/// connections itself, and accepts none from outside.
+protocol WorkOrderTransport: Sendable {
+    /// Fetches all orders (signed instructions) from the configured source, such as a Git repository or a folder.
+    func orders() async throws -> [UnverifiedWorkOrder]
+    /// Delivers a file to the destination for the agent's reports. `path` starts with the name of the folder that holds
+    /// this agent's reports.
+    func deliver(_ data: Data, as path: String) async throws
+}
+
+/// Chooses how the agent fetches its orders (signed instructions): with Git, over HTTP or from a folder. The choice
+/// depends on the setting `orders.from`.
+enum WorkOrderTransportFactory {
+    /// Creates the transport that fetches orders (signed instructions) from the address or folder `from`.
+    ///
+    /// - Parameters:
+    ///   - folder: the folder for the agent's local copies.
+    ///   - authorities: a file with additional CA certificates. Nil for none.
+    static func make(
+        _ settings: RemoteAgentSettings,
+        from: String,
+        folder: String,
+        authorities: String?
+    ) -> any WorkOrderTransport {
+        if settings.isWebFolder {
+            let proxy = URL(string: from).flatMap {
+                HTTPProxyResolver.proxyURL(for: $0, in: ProcessInfo.processInfo.environment)
+            }
+            var httpOptions = HTTPOptions.forQueries(trusting: authorities, proxy: proxy)
+            httpOptions.idleTimeout = .seconds(60)
+            return HTTPWorkOrderTransport(
+                url: from,
+                reports: settings.reports.map { $0.hasSuffix("/") ? $0 : "\($0)/" },
+                folder: "\(folder)/web",
+                client: HTTPClient(httpOptions)
+            )
+        }
+        return settings.isRepository
+            ? GitWorkOrderTransport(
+                url: from,
+                branch: settings.branch,
+                reports: settings.reports,
+                folder: "\(folder)/repository"
+            )
+            : FolderWorkOrderTransport(from: from, reports: settings.reports)
+    }
+}
+
+/// Exchanges orders (signed instructions for the agent) and reports through a folder, such as a network share or a USB
+/// drive.
+struct FolderWorkOrderTransport: WorkOrderTransport {
+    let from: String
+    let reports: String?
+
+    func orders() async throws -> [UnverifiedWorkOrder] {
+        let folder = URL(fileURLWithPath: from)
+        let keys: [URLResourceKey] = [.isRegularFileKey, .fileSizeKey]
+        // A missing folder is treated as empty, not as an error. For example, a USB drive may be unplugged.
+        let files =
+            tryOrLog { try FileManager.default.contentsOfDirectory(at: folder, includingPropertiesForKeys: keys) } ?? []
+        return files.sorted { $0.path < $1.path }.compactMap { file in
+            // Skip symbolic links, because they could point anywhere.
+            guard let values = tryOrLog({ try file.resourceValues(forKeys: Set(keys)) }), values.isRegularFile == true
+            else {
+                return nil
+            }
+            return Self.order(in: file, size: values.fileSize ?? 0)
+        }
+    }
+
+    private static func order(in file: URL, size: Int) -> UnverifiedWorkOrder? {
+        switch file.pathExtension {
+        case "order":
+            guard size <= WorkOrderFile.maxBytes, let data = tryOrLog({ try Data(contentsOf: file) }) else {
+                return nil
+            }
+            return UnverifiedWorkOrder(name: file.lastPathComponent, text: data)
+        case "bundle":
+            let bundle = WorkOrderBundle(path: file.path)
+            // Skip a bundle (an archive with an order and its files) that cannot be read yet, because it is still being
+            // copied. The next poll reads the bundle again.
+            guard let text = tryOrLog({ try bundle.orderText() }) else { return nil }
+            return UnverifiedWorkOrder(
+                name: file.lastPathComponent,
+                text: text,
+                bundle: IncomingWorkOrderBundle { bundle }
+            )
+        default: return nil
+        }
+    }
+
+    func deliver(_ data: Data, as path: String) async throws {
+        guard let reports else { return }
+        let file = URL(fileURLWithPath: "\(reports)/\(path)")
+        try FileManager.default.createDirectory(at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
+        try data.write(to: file, options: .atomic)
+    }
+}

@@ -1,0 +1,84 @@
+import GRDB
+
+/// The SQLite schema of the observation file. Never change a migration that has been released.
+enum HealthObservationSchema {
+    /// `EVKO` in the file's header distinguishes these files from other SQLite files.
+    private static let applicationID: Int32 = 0x4556_4B4F
+
+    private static let first = "1 subjects, spans, observations"
+
+    static var migrator: DatabaseMigrator {
+        var migrator = DatabaseMigrator()
+        migrator.registerMigration(first, migrate: createTables)
+        migrator.registerMigration("2 probes, labels", migrate: createProbes)
+        migrator.registerMigration("3 promises", migrate: createObjectives)
+        return migrator
+    }
+
+    /// True if the first schema migration is applied. That is enough for reading. So a file from an older Evenkeel
+    /// release can be read without applying the later migrations.
+    static func isReadable(_ db: Database) throws -> Bool { try migrator.appliedIdentifiers(db).contains(first) }
+
+    static func check(_ db: Database, file: String) throws {
+        let id = try Int32.fetchOne(db, sql: "PRAGMA application_id") ?? 0
+        let others = "SELECT count(*) FROM sqlite_master WHERE tbl_name <> 'grdb_migrations'"
+        let tables = try Int.fetchOne(db, sql: others) ?? 0
+        guard id == applicationID || (id == 0 && tables == 0) else {
+            throw HistoryDatabaseError.foreignFile(file: file)
+        }
+        if try migrator.hasBeenSuperseded(db) { throw HistoryDatabaseError.newerSchema(file: file) }
+    }
+
+    /// Creates the tables. Rows refer to observed objects by number instead of by name, so a year of data takes little
+    /// space. Rows are ordered by object and time, so the data of one month is found quickly.
+    private static func createTables(_ db: Database) throws {
+        try db.execute(
+            sql: """
+                PRAGMA application_id = \(applicationID);
+                CREATE TABLE subjects (
+                    id INTEGER PRIMARY KEY, kind TEXT NOT NULL, name TEXT NOT NULL, zone TEXT, UNIQUE (kind, name)
+                );
+                CREATE TABLE selections (
+                    budget INTEGER NOT NULL REFERENCES subjects, workload TEXT NOT NULL, PRIMARY KEY (budget, workload)
+                ) WITHOUT ROWID;
+                CREATE TABLE spans (id INTEGER PRIMARY KEY, started INTEGER NOT NULL, ended INTEGER NOT NULL);
+                CREATE TABLE observations (
+                    subject INTEGER NOT NULL REFERENCES subjects, at INTEGER NOT NULL, healthy INTEGER NOT NULL,
+                    wanted INTEGER NOT NULL, PRIMARY KEY (subject, at)
+                ) WITHOUT ROWID;
+                """
+        )
+    }
+
+    /// Creates the table for the service level objectives. The table has one row, which holds all objectives in the
+    /// format of the settings file.
+    private static func createObjectives(_ db: Database) throws {
+        try db.execute(
+            sql:
+                "CREATE TABLE promises (id INTEGER PRIMARY KEY CHECK (id = 1), at INTEGER NOT NULL, text TEXT NOT NULL)"
+        )
+    }
+
+    /// Creates the tables for availability probes. A probe adds one row when it changes between up and down, and one
+    /// row every five minutes. So the size does not depend on how often the probe runs.
+    private static func createProbes(_ db: Database) throws {
+        try db.execute(
+            sql: """
+                CREATE TABLE probes (
+                    id INTEGER PRIMARY KEY, workload TEXT NOT NULL, name TEXT NOT NULL, source TEXT NOT NULL,
+                    interval INTEGER NOT NULL, started INTEGER NOT NULL
+                );
+                CREATE TABLE probe_spans (
+                    session INTEGER NOT NULL REFERENCES probes, started INTEGER NOT NULL, ended INTEGER NOT NULL,
+                    up INTEGER NOT NULL, lead INTEGER NOT NULL, PRIMARY KEY (session, started)
+                ) WITHOUT ROWID;
+                CREATE TABLE probe_looks (
+                    session INTEGER NOT NULL REFERENCES probes, started INTEGER NOT NULL, ended INTEGER NOT NULL,
+                    good INTEGER NOT NULL, failed INTEGER NOT NULL, missed INTEGER NOT NULL, latency TEXT NOT NULL,
+                    PRIMARY KEY (session, started)
+                ) WITHOUT ROWID;
+                CREATE TABLE labels (workload TEXT PRIMARY KEY, labels TEXT NOT NULL) WITHOUT ROWID;
+                """
+        )
+    }
+}

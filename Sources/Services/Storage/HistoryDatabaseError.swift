@@ -1,0 +1,63 @@
+import GRDB
+
+/// The reason why a journal, or the database of health observations, cannot be read or written.
+package enum HistoryDatabaseError: Error, Hashable, Sendable {
+    /// The database file does not exist or is empty, so no run has been recorded.
+    case noRuns(file: String)
+    /// A newer release of Evenkeel has written the file.
+    case newerSchema(file: String)
+    /// The SQLite file belongs to another program.
+    case foreignFile(file: String)
+    /// The file is not an SQLite file, or has damaged pages.
+    case damaged(file: String)
+    /// The folder or the file cannot be created or opened.
+    case cannotOpen(file: String, reason: String)
+    /// An SQL statement failed, for example because of a full disk, a missing permission, or a lock timeout.
+    case failed(file: String, reason: String)
+    /// The journal has an entry that this release cannot read.
+    case unreadable(file: String, run: String, sequence: Int64)
+    /// The checksum of an entry is wrong: the entry was changed, or the one before it is missing.
+    case checksumMismatch(file: String, run: String, sequence: Int64)
+    /// Another run has the same ID.
+    case runExists(file: String, run: String)
+    case noSuchRun(file: String, run: String)
+}
+
+extension HistoryDatabaseError: CustomStringConvertible {
+    package var description: String {
+        switch self {
+        case .noRuns(let file):
+            "no runs are recorded in \(file): run one first or name another with --state-dir"
+        case .newerSchema(let file):
+            "\(file) was written by a newer evenkeel: use that release, or name another folder with --state-dir"
+        case .foreignFile(let file):
+            "\(file) belongs to another program: name another folder with --state-dir"
+        case .damaged(let file):
+            "\(file) is damaged or not an SQLite file: restore it from a copy, or move it away and start again"
+        case .cannotOpen(let file, let reason):
+            "cannot open \(file): \(reason); name another folder with --state-dir"
+        case .failed(let file, let reason):
+            "cannot use \(file): \(reason); check the free disk space and the file's permissions"
+        case .unreadable(let file, let run, let sequence):
+            "\(file) holds an entry that cannot be read (run \(run), entry \(sequence)): use the release that wrote it"
+        case .checksumMismatch(let file, let run, let sequence):
+            "\(file) is damaged: entry \(sequence) of run \(run) is not as it was written, or the one before it is missing: "
+                + "restore the file from a copy, or check the cluster's nodes before you move it away and plan again"
+        case .runExists(let file, let run):
+            "\(file) holds another run \(run) already: resume that one, or name another folder with --state-dir"
+        case .noSuchRun(let file, let run):
+            "no run \(run) is recorded in \(file): list the runs, or name another folder with --state-dir"
+        }
+    }
+}
+
+extension HistoryDatabaseError {
+    /// Converts an SQLite error.
+    init(_ error: DatabaseError, file: String) {
+        switch error.resultCode {
+        case .SQLITE_NOTADB, .SQLITE_CORRUPT: self = .damaged(file: file)
+        case .SQLITE_CANTOPEN: self = .cannotOpen(file: file, reason: error.message ?? "no reason given")
+        default: self = .failed(file: file, reason: error.message ?? "no reason given")
+        }
+    }
+}

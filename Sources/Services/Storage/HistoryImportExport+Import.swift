@@ -1,0 +1,201 @@
+import Availability
+import ClusterModel
+import FoundationEssentials
+import GRDB
+import Rollout
+import Support
+
+extension HistoryImportExport {
+    /// The reason why an exported history cannot be imported.
+    package enum ImportError: Error, Hashable, Sendable, CustomStringConvertible {
+        case noHistory
+        case newer(version: Int)
+        case badLine(Int)
+        case truncated(after: Int)
+        /// The exported run cannot be merged with the entries that the journal already has for it. Two computers
+        /// executed the run. The export comes from an older Evenkeel release, so it does not show which computer wrote
+        /// which entry.
+        case mixed(run: String)
+
+        package var description: String {
+            switch self {
+            case .noHistory:
+                "the first line is no header of an exported history: give a file that `history export` wrote"
+            case .newer(let version):
+                "the history was exported by a newer evenkeel (version \(version)): use that release"
+            case .badLine(let number):
+                "line \(number) cannot be read: export or copy the history again, or use the release that wrote it; "
+                    + "nothing was taken in"
+            case .mixed(let run):
+                "\(run) is recorded here as another machine had it: export it there with this release; nothing was imported"
+            case .truncated(let number):
+                "the history is truncated after line \(number): export or copy it again; nothing was imported"
+            }
+        }
+    }
+
+    /// Imports an exported history into the journal and the database of health observations, with one transaction for
+    /// each. Existing data is kept.
+    ///
+    /// Neither database is opened until all lines have been read.
+    /// - Parameter check: receives the cluster's identity, if the export has one, before anything is written.
+    package static func `import`(
+        _ lines: some Sequence<String>,
+        journal: @autoclosure () throws -> SQLiteJournal,
+        observations: @autoclosure () throws -> HealthObservationDatabase,
+        check: (String?) throws -> Void = { _ in }
+    ) async throws -> Counts {
+        var reader = ExportParser()
+        for line in lines where !line.isEmpty { try reader.parse(line) }
+        try reader.finish()
+        let history = reader
+        try check(history.cluster)
+        try await journal().write { db in try RunImporter(history).store(db) }
+        try await observations().write { db in
+            try store(history, observationsIn: db)
+            try store(history, probesIn: db)
+        }
+        return history.counts
+    }
+
+    private static func store(_ history: ExportParser, observationsIn db: Database) throws {
+        let merger = HealthObservationMerger(
+            existing: try HealthObservationDatabase.spans(db),
+            imported: history.spans.map {
+                TimeRange(from: Instant(milliseconds: $0.at ?? 0), to: Instant(milliseconds: $0.ended ?? 0))
+            }
+        )
+        for span in history.spans {
+            let times: StatementArguments = [span.at, span.ended]
+            try db.execute(sql: "UPDATE spans SET ended = max(ended, ?2) WHERE started = ?1", arguments: times)
+            if db.changesCount == 0 {
+                try db.execute(sql: "INSERT INTO spans (started, ended) VALUES (?, ?)", arguments: times)
+            }
+        }
+        var others = Set(try Int64.fetchAll(db, sql: "SELECT id FROM subjects"))
+        for subject in history.subjects {
+            try db.execute(
+                sql: "INSERT INTO subjects (kind, name, zone) VALUES (?, ?, ?) ON CONFLICT DO NOTHING",
+                arguments: [subject.line.kind, subject.line.name, subject.line.node]
+            )
+            let name: StatementArguments = [subject.line.kind, subject.line.name]
+            let sql = "SELECT id FROM subjects WHERE kind = ? AND name = ?"
+            guard let id = try Int64.fetchOne(db, sql: sql, arguments: name) else { continue }
+            for workload in (subject.line.workloads ?? "").split(separator: ",") {
+                try db.execute(
+                    sql: "INSERT OR IGNORE INTO selections VALUES (?, ?)",
+                    arguments: [id, String(workload)]
+                )
+            }
+            try store(subject.observations, of: id, merger, db)
+            others.remove(id)
+        }
+        for id in others.sorted() { try store([], of: id, merger, db) }
+    }
+
+    private static func store(
+        _ imported: [ExportLine],
+        of id: Int64,
+        _ merger: HealthObservationMerger,
+        _ db: Database
+    ) throws {
+        let steps = imported.compactMap { line -> HealthTimeline.DataPoint? in
+            guard let at = line.at, let healthy = line.healthy, let wanted = line.wanted else { return nil }
+            return HealthTimeline.DataPoint(at: Instant(milliseconds: at), healthy: healthy, wanted: wanted)
+        }
+        let existing = merger.isEmpty ? [] : try HealthObservationDatabase.steps(of: id, db)
+        let more = merger.extraRows(existing: HealthTimeline(existing), imported: HealthTimeline(steps))
+        let insertion = try db.cachedStatement(sql: "INSERT OR IGNORE INTO observations VALUES (?, ?, ?, ?)")
+        for step in steps + more {
+            try insertion.execute(arguments: [id, step.at.milliseconds, step.healthy, step.wanted])
+        }
+    }
+}
+
+extension HistoryImportExport {
+    /// One line of an export, of any type.
+    struct ExportLine: Decodable, Sendable {
+        var type: String
+        var version: Int?
+        var run, by, cluster, plan, kind, name, node, workloads, body, term, from: String?
+        var id: String?
+        var at, ended, sequence, interval: Int64?
+        var healthy, wanted, missed: Int?
+        var observed: Int?
+    }
+
+    /// Parses the lines of an export, and groups them by type.
+    struct ExportParser: Sendable {
+        private var hasHeader = false
+        private var hasEnd = false
+        /// The cluster's identity. Nil if the export does not have it.
+        private(set) var cluster: String?
+        private(set) var records: [ExportLine] = []
+        private(set) var runs: [ExportLine] = []
+        private(set) var entries: [ExportLine] = []
+        private(set) var samples: [ExportLine] = []
+        private(set) var spans: [ExportLine] = []
+        private(set) var subjects: [(line: ExportLine, observations: [ExportLine])] = []
+        private(set) var probes: [(line: ExportLine, spans: [ExportLine], looks: [ExportLine])] = []
+        private(set) var labels: [ExportLine] = []
+        private(set) var objectives: ExportLine?
+        private(set) var counts = Counts()
+        private var number = 0
+
+        mutating func parse(_ text: String) throws {
+            number += 1
+            guard let line = tryOrLog({ try JSONDecoder().decode(ExportLine.self, from: Data(text.utf8)) }) else {
+                throw hasHeader ? ImportError.badLine(number) : ImportError.noHistory
+            }
+            guard hasHeader else { return try begin(line) }
+            try sort(line)
+        }
+
+        func finish() throws {
+            guard hasHeader else { throw ImportError.noHistory }
+            guard hasEnd else { throw ImportError.truncated(after: number) }
+        }
+
+        private mutating func begin(_ line: ExportLine) throws {
+            guard line.type == "evenkeel-history", let version = line.version else { throw ImportError.noHistory }
+            guard version <= HistoryImportExport.version else { throw ImportError.newer(version: version) }
+            hasHeader = true
+            cluster = line.cluster
+            // Exports before version 3 have no line that marks the end, so do not require one.
+            hasEnd = version < 3
+        }
+
+        private mutating func sort(_ line: ExportLine) throws {
+            switch line.type {
+            case "record" where line.id != nil && line.sequence != nil: records.append(line)
+            case "run" where line.id != nil && line.plan != nil:
+                if !runs.contains(where: { $0.id == line.id }) { counts.runs += 1 }
+                runs.append(line)
+            case "event" where line.sequence != nil && canDecode(RunEvent.self, line),
+                "intent" where line.sequence != nil && canDecode(RunEffect.self, line):
+                entries.append(line)
+                counts.entries += 1
+            case "sample" where line.run != nil:
+                samples.append(line)
+                counts.samples += 1
+            case "span" where line.ended != nil: spans.append(line)
+            case "subject" where line.kind != nil: subjects.append((line, []))
+            case "observation" where !subjects.isEmpty && line.at != nil:
+                subjects[subjects.count - 1].observations.append(line)
+                counts.observations += 1
+            case "probe" where line.workloads != nil && line.interval != nil: probes.append((line, [], []))
+            case "probed" where !probes.isEmpty && line.ended != nil: probes[probes.count - 1].spans.append(line)
+            case "looks" where !probes.isEmpty && line.body != nil: probes[probes.count - 1].looks.append(line)
+            case "promises" where line.at != nil && line.body != nil: objectives = line
+            case "labels" where line.name != nil && line.body != nil: labels.append(line)
+            case "end": hasEnd = true
+            default: throw ImportError.badLine(number)
+            }
+        }
+
+        /// True if the body of the line can be decoded. One unreadable entry would make the whole journal unreadable.
+        private func canDecode<Value: Decodable>(_ type: Value.Type, _ line: ExportLine) -> Bool {
+            tryOrLog { try JSONDecoder().decode(type, from: Data((line.body ?? "").utf8)) } != nil
+        }
+    }
+}
