@@ -176,7 +176,7 @@ struct SSHBenchmark {
     private func push(_ hosts: [String]) async throws -> SSHBenchmarkRow {
         let path = try options.file(in: site.folder)
         let start = SSHResourceUsage.own(site)
-        let file = try await UploadSourceFile.open(path)
+        let file = try await LocalFileToUpload.open(path)
         let failed = await each(hosts) { host in
             let connection = try await connect(host)
             let target = "\(path)-\(host)"

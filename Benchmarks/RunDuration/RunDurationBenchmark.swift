@@ -125,7 +125,7 @@ private struct RunDurationComparison {
     private func summaryWithoutHistory(seeds: Int) -> String {
         let nodes = plan.nodes.compactMap(input.node)
         let ratios = (1...UInt64(seeds)).flatMap { seed in
-            let least = RunDurationLowerBound(nodes, input, SimulationScenario(input, seed: seed), limit: limit)
+            let least = RunDurationLowerBound(nodes, input, SimulatedRunRandomValues(input, seed: seed), limit: limit)
             var random = SplitMix(seed: seed)
             return (1...50).map { _ in least.secondsWithoutHistory(using: &random) / least.seconds }
         }.sorted()
@@ -143,7 +143,7 @@ private struct RunDurationComparison {
         return await withTaskGroup(of: SimulatedRunResult.self) { group in
             for seed in 1...UInt64(seeds) {
                 group.addTask {
-                    let times = SimulationScenario(ground, seed: seed)
+                    let times = SimulatedRunRandomValues(ground, seed: seed)
                     let (fleet, isDone) = strategy(SimulatedCluster(ground, times))
                     let least = RunDurationLowerBound(nodes, ground, times, limit: limit).seconds
                     return SimulatedRunResult(simulation: fleet, isDone: isDone, lowerBound: least)

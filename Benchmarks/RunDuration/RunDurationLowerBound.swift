@@ -11,7 +11,7 @@ struct RunDurationLowerBound {
     private let controlPlane: Double
     private let limit: Int
 
-    init(_ nodes: [Int], _ ground: SimulationInput, _ times: SimulationScenario, limit: Int) {
+    init(_ nodes: [Int], _ ground: SimulationInput, _ times: SimulatedRunRandomValues, limit: Int) {
         let planned = Set(nodes)
         var onNode: [Int: [Int: [Int]]] = [:]
         var ofWorkload: [Int: [Int]] = [:]

@@ -14,7 +14,7 @@ package protocol EventRecorder: Sendable {
     /// stay.
     ///
     /// A missing node is not an error.
-    func setConditions(_ conditions: [MaintenanceCondition], on node: String) async throws
+    func setConditions(_ conditions: [MaintenanceNodeCondition], on node: String) async throws
 }
 
 /// An event for users about a node, or about a workload with a pod on that node.
@@ -42,7 +42,7 @@ package struct NodeMaintenanceEvent: Hashable, Sendable {
 }
 
 /// A node condition that shows the state of the node's maintenance.
-package struct MaintenanceCondition: Hashable, Sendable {
+package struct MaintenanceNodeCondition: Hashable, Sendable {
     package enum Kind: Hashable, Sendable, CaseIterable {
         /// The maintenance of the node has not started yet.
         case planned

@@ -1,14 +1,14 @@
 package import ClusterModel
 
 /// The current health of one workload, PDB or node.
-package struct WorkloadPDBOrNodeHealth: Hashable, Sendable {
-    package enum WorkloadPDBOrNode: Hashable, Sendable {
+package struct ClusterObjectHealth: Hashable, Sendable {
+    package enum ObjectID: Hashable, Sendable {
         case workload(WorkloadID)
         case budget(BudgetID)
         case node(String)
     }
 
-    package var subject: WorkloadPDBOrNode
+    package var subject: ObjectID
     package var healthy: Int
     package var wanted: Int
     /// The workloads whose pods a PDB selects, sorted.
@@ -30,7 +30,7 @@ package struct ClusterHealthTracker: Sendable {
         var labels: Labels
     }
 
-    private struct SelectedPods: Sendable {
+    private struct PDBPodCounts: Sendable {
         var healthy = 0
         /// For one PDB: the number of unfinished pods that it selects, by workload. The nil key is for pods without a
         /// workload.
@@ -46,10 +46,10 @@ package struct ClusterHealthTracker: Sendable {
     /// The number of unfinished pods of each workload.
     private var unfinished: [WorkloadID: Int] = [:]
     private var budgets: [String: [BudgetID: DisruptionBudget]] = [:]
-    private var selections: [BudgetID: SelectedPods] = [:]
+    private var selections: [BudgetID: PDBPodCounts] = [:]
     private var inNamespace: [String: Set<PodID>] = [:]
     private var nodes: [String: (ready: Bool, zone: String?, isCordoned: Bool)] = [:]
-    private var touched: Set<WorkloadPDBOrNodeHealth.WorkloadPDBOrNode> = []
+    private var touched: Set<ClusterObjectHealth.ObjectID> = []
 
     /// Counts the healthy pods in a snapshot of the cluster.
     ///
@@ -94,9 +94,9 @@ package struct ClusterHealthTracker: Sendable {
     }
 
     /// The current health of all workloads, PDBs and nodes, in no particular order.
-    package var readings: [WorkloadPDBOrNodeHealth] {
+    package var readings: [ClusterObjectHealth] {
         let subjects =
-            replicas.keys.map { WorkloadPDBOrNodeHealth.WorkloadPDBOrNode.workload($0) }
+            replicas.keys.map { ClusterObjectHealth.ObjectID.workload($0) }
             + selections.keys.map { .budget($0) }
             + nodes.keys.map { .node($0) }
         return subjects.compactMap(reading)
@@ -104,9 +104,9 @@ package struct ClusterHealthTracker: Sendable {
 
     /// Returns the current health of each workload, PDB and node that may have changed since the last call. For a
     /// deleted object, both the healthy and the desired count are 0.
-    package mutating func changes() -> [WorkloadPDBOrNodeHealth] {
+    package mutating func changes() -> [ClusterObjectHealth] {
         defer { touched = [] }
-        return touched.map { reading($0) ?? WorkloadPDBOrNodeHealth(subject: $0, healthy: 0, wanted: 0) }
+        return touched.map { reading($0) ?? ClusterObjectHealth(subject: $0, healthy: 0, wanted: 0) }
     }
 }
 
@@ -115,14 +115,14 @@ package struct ClusterHealthTracker: Sendable {
 extension ClusterHealthTracker {
     /// Returns the current health of a workload, PDB or node. Nil if the object does not exist, or is a workload
     /// without a replica count.
-    private func reading(_ subject: WorkloadPDBOrNodeHealth.WorkloadPDBOrNode) -> WorkloadPDBOrNodeHealth? {
+    private func reading(_ subject: ClusterObjectHealth.ObjectID) -> ClusterObjectHealth? {
         switch subject {
         case .workload(let id):
             guard let wanted = replicas[id].flatMap(\.self) else { return nil }
-            return WorkloadPDBOrNodeHealth(subject: subject, healthy: healthy[id, default: 0], wanted: wanted)
+            return ClusterObjectHealth(subject: subject, healthy: healthy[id, default: 0], wanted: wanted)
         case .node(let name):
             return nodes[name].map {
-                WorkloadPDBOrNodeHealth(
+                ClusterObjectHealth(
                     subject: subject,
                     healthy: $0.ready ? 1 : 0,
                     wanted: 1,
@@ -133,7 +133,7 @@ extension ClusterHealthTracker {
         case .budget(let id):
             guard let budget = budgets[id.namespace]?[id], let selection = selections[id] else { return nil }
             let expected = expected(selection)
-            return WorkloadPDBOrNodeHealth(
+            return ClusterObjectHealth(
                 subject: subject,
                 healthy: selection.healthy,
                 // If the PDB's `expectedPods` is 0, no pod needs to be healthy, whatever its `minAvailable` says.
@@ -149,7 +149,7 @@ extension ClusterHealthTracker {
 
     /// Computes a PDB's `expectedPods` like the disruption controller. Adds up the desired replicas of the selected
     /// workloads. For a workload without a replica count, adds the number of its selected pods instead.
-    private func expected(_ selection: SelectedPods) -> Int {
+    private func expected(_ selection: PDBPodCounts) -> Int {
         selection.pods.reduce(0) { sum, entry in
             let replicas = entry.key.flatMap { self.replicas[$0].flatMap(\.self) }
             return sum + (replicas ?? entry.value)
@@ -200,10 +200,10 @@ extension ClusterHealthTracker {
     }
 
     private mutating func add(_ member: PodEntry, to budget: BudgetID, by sign: Int) {
-        selections[budget, default: SelectedPods()].healthy += member.isHealthy ? sign : 0
-        let pods = selections[budget, default: SelectedPods()].pods[member.workload, default: 0] + sign
+        selections[budget, default: PDBPodCounts()].healthy += member.isHealthy ? sign : 0
+        let pods = selections[budget, default: PDBPodCounts()].pods[member.workload, default: 0] + sign
         let wasLast = member.workload.map { unfinished[$0] == 0 } ?? false
-        selections[budget, default: SelectedPods()].pods[member.workload] = pods == 0 && !wasLast ? nil : pods
+        selections[budget, default: PDBPodCounts()].pods[member.workload] = pods == 0 && !wasLast ? nil : pods
         touched.insert(.budget(budget))
     }
 
@@ -214,7 +214,7 @@ extension ClusterHealthTracker {
         // Do not count the PDB's pods again if its selector is unchanged. A PDB's status changes often, its selector
         // rarely.
         if let known, known.selector == budget.selector { return }
-        selections[budget.id] = SelectedPods()
+        selections[budget.id] = PDBPodCounts()
         for id in inNamespace[budget.id.namespace, default: []] {
             guard let member = podEntries[id], !member.isFinished else { continue }
             if budget.selects(member.labels, in: id.namespace) { add(member, to: budget.id, by: 1) }

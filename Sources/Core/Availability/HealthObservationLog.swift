@@ -3,7 +3,7 @@ package import ClusterModel
 /// The health of one workload, PDB or node from a given time on, as recorded by a long-running process such as
 /// `evenkeel watch`.
 package struct HealthObservation: Hashable, Sendable {
-    package enum WorkloadPDBOrNode: Hashable, Sendable {
+    package enum ObservedObject: Hashable, Sendable {
         case workload(WorkloadID)
         case budget(BudgetID)
         case node(String)
@@ -12,7 +12,7 @@ package struct HealthObservation: Hashable, Sendable {
     }
 
     package var at: Instant
-    package var subject: WorkloadPDBOrNode
+    package var subject: ObservedObject
     /// For a workload or a PDB: the number of healthy pods. For the subject `.node`: 1 if the node is Ready, otherwise
     /// 0. For the subject `.schedulable`: 1 if the node is not cordoned, otherwise 0.
     package var healthy: Int
@@ -25,7 +25,7 @@ package struct HealthObservation: Hashable, Sendable {
 
     package init(
         at: Instant,
-        subject: WorkloadPDBOrNode,
+        subject: ObservedObject,
         healthy: Int,
         wanted: Int,
         workloads: [WorkloadID] = [],

@@ -36,12 +36,12 @@ extension HealthTimeline {
         unclippedOutages(until: window.end).compactMap { $0.clipped(to: window) }
     }
 
-    private func unclippedOutages(until end: Instant) -> [FullLengthOutage] {
+    private func unclippedOutages(until end: Instant) -> [UnclippedOutage] {
         guard let first = steps.first, let last = steps.last else { return [] }
         // Extend the searched period one millisecond beyond the last timeline entry, because the end of a period is
         // exclusive. The last entry must be included, because it may end an outage.
         let known = TimeRange(from: first.at, to: max(end, last.at + .milliseconds(1)))
-        var episodes: [FullLengthOutage] = []
+        var episodes: [UnclippedOutage] = []
         for (step, interval) in spans(in: known) where step.observed {
             let continues = episodes.last.map { !$0.isOver } ?? false
             if !step.isDown {
@@ -49,7 +49,7 @@ extension HealthTimeline {
             } else if continues {
                 episodes[episodes.count - 1].down.append(interval)
             } else {
-                episodes.append(FullLengthOutage(down: [interval]))
+                episodes.append(UnclippedOutage(down: [interval]))
             }
         }
         return episodes
@@ -57,7 +57,7 @@ extension HealthTimeline {
 }
 
 /// An outage from its start to its end, not clipped to the period of a report.
-private struct FullLengthOutage {
+private struct UnclippedOutage {
     /// The periods in which the object was seen down, the earliest first.
     var down: [TimeRange]
     var isOver = false

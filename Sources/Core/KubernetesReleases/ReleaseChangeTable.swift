@@ -56,10 +56,10 @@ package struct ReleaseChangeTable: Sendable {
 
     /// Returns a note that this Kubernetes minor version cannot be checked, because it is newer than the table. Nil if
     /// the table covers the version.
-    package func missedCheck(for minor: Int) -> UpgradeCheckWithoutData? {
+    package func missedCheck(for minor: Int) -> SkippedUpgradeCheck? {
         if minor <= lastKnownMinor { return nil }
         let last = "1.\(lastKnownMinor)"
-        return UpgradeCheckWithoutData(
+        return SkippedUpgradeCheck(
             "what later releases of Kubernetes remove",
             because: "this Evenkeel knows releases up to \(last)",
             fix: "use a newer Evenkeel, or read the release notes of Kubernetes yourself"

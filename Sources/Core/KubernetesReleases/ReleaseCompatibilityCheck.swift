@@ -3,7 +3,7 @@ package import ClusterModel
 /// Checks a cluster against what the Kubernetes releases on an upgrade path remove or require.
 package struct ReleaseCompatibilityCheck: Sendable {
     /// An argument of a Kubernetes component, together with a change in a Kubernetes release that affects the argument.
-    private struct Match: Hashable {
+    private struct AffectedArgument: Hashable {
         var fact: ReleaseChange
         var argument: KubernetesComponentSetting
     }
@@ -14,13 +14,13 @@ package struct ReleaseCompatibilityCheck: Sendable {
     /// The arguments of the Kubernetes components, by node name. Arguments that apply to all nodes have the empty
     /// string as key.
     private let arguments: [String: [KubernetesComponentSetting]]
-    private let nodeMatches: [String: [Match]]
+    private let nodeMatches: [String: [AffectedArgument]]
     /// Where each affected argument comes from: the name of the cluster-wide configuration that sets it. Messages show
     /// this name. The key has two parts: the name of the release change, and the component.
     private let origins: [[String]: String]
     /// The component arguments that a change in a Kubernetes release affects, each paired with that change. Lists only
     /// arguments from configurations that all nodes share.
-    private let sharedMatches: [Match]
+    private let sharedMatches: [AffectedArgument]
     /// True if the cluster is known to use kubeadm, or probably uses it (see `looksLikeKubeadm`).
     let mayBeKubeadm: Bool
     /// For each node whose etcd is embedded in the distribution, as in k3s: the version of the distribution. An
@@ -34,7 +34,7 @@ package struct ReleaseCompatibilityCheck: Sendable {
         (self.cluster, self.servers, self.table) = (cluster, servers, table)
         arguments = Dictionary(grouping: cluster.upgradeCheckData.arguments) { $0.node ?? "" }
         let matches = cluster.upgradeCheckData.arguments.flatMap { argument in
-            table.changes(affecting: argument).map { Match(fact: $0, argument: argument) }
+            table.changes(affecting: argument).map { AffectedArgument(fact: $0, argument: argument) }
         }
         nodeMatches = Dictionary(grouping: matches.filter { $0.argument.node != nil }) { $0.argument.node ?? "" }
         // Avoid reporting an argument twice. If the argument was also found on a node, ignore its occurrence in the
@@ -113,7 +113,12 @@ package struct ReleaseCompatibilityCheck: Sendable {
         component == "kubelet" ? true : servers.isEmpty || servers.contains(node.name)
     }
 
-    private func issue(of node: Node, _ match: Match, to new: Int, _ handled: (String) -> Bool) -> UpgradeIssue {
+    private func issue(
+        of node: Node,
+        _ match: AffectedArgument,
+        to new: Int,
+        _ handled: (String) -> Bool
+    ) -> UpgradeIssue {
         let (fact, argument) = (match.fact, match.argument)
         let location = argument.node.map { "on \($0)" } ?? argument.source.map { "in \($0)" } ?? "on \(node.name)"
         let subject = "\(argument.component) \(location) has \(fact.displayText(argument))"

@@ -14,7 +14,7 @@ package struct Plan: Hashable, Sendable {
     package var nodeUIDs: [String: String]
     package var waves: [Wave]
     package var findings: [Finding]
-    package var bounds: MinimumPlanCost
+    package var bounds: PlanLowerBounds
     /// The estimated duration of a run. Nil if it was not computed.
     package var estimate: EstimatedDurationRange?
 
@@ -27,7 +27,7 @@ package struct Plan: Hashable, Sendable {
         nodeUIDs: [String: String] = [:],
         waves: [Wave],
         findings: [Finding],
-        bounds: MinimumPlanCost,
+        bounds: PlanLowerBounds,
         estimate: EstimatedDurationRange? = nil
     ) {
         self.request = request
@@ -150,7 +150,7 @@ package struct DisruptionBudgetUsage: Hashable, Sendable {
 
 /// Lower bounds for the numbers of waves, rounds of evictions, and evictions. No plan for the same request can need
 /// fewer.
-package struct MinimumPlanCost: Hashable, Sendable, Codable {
+package struct PlanLowerBounds: Hashable, Sendable, Codable {
     package var waves: Int
     package var rounds: Int
     package var evictions: Int

@@ -29,7 +29,7 @@ package struct NodeProgress: Hashable, Sendable {
     /// The time when the last playbook step or undo script ended on the node, and the kubelet's last heartbeat at that
     /// time. Nil if none has run.
     var lastStep: StepEndTime?
-    package internal(set) var podStartCheck = PodStartCheck.notNeeded
+    package internal(set) var podStartCheck = PodStartCheckState.notNeeded
     /// The node has failed the checks after its maintenance, and has not passed them since.
     var hasFailedVerification = false
     /// True if the node was uncordoned after its maintenance, and then failed to start pods.
@@ -81,7 +81,7 @@ package struct NodeProgress: Hashable, Sendable {
     }
 
     /// The state of the check that the node can still start pods after its last playbook step.
-    package enum PodStartCheck: Hashable, Sendable {
+    package enum PodStartCheckState: Hashable, Sendable {
         /// No check that the node can start pods is needed, because no playbook step has run on the node.
         case notNeeded
         case probeIsDue

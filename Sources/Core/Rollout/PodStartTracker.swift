@@ -10,7 +10,7 @@ struct PodStartTracker: Sendable {
 
     /// The first pod that was scheduled to a node after the node's maintenance, while that pod has not started yet. Its
     /// start will show that the node can run pods.
-    struct PendingFirstPod: Sendable {
+    struct PendingFirstPodOnNode: Sendable {
         var pod: PodID
         var since: Instant
     }
@@ -20,7 +20,7 @@ struct PodStartTracker: Sendable {
     var probes: [String: PendingProbePod] = [:]
     /// For each node: the first pod that was scheduled to it after its maintenance, while that pod has not started. A
     /// resumed run does not restore these entries from the journal.
-    var firstPods: [String: PendingFirstPod] = [:]
+    var firstPods: [String: PendingFirstPodOnNode] = [:]
     /// For each cordoned node: the pods from before its drain whose replacements may stay Pending until this node is
     /// uncordoned. A resumed run does not restore these entries from the journal.
     var waitingPods: [String: [Pod]] = [:]

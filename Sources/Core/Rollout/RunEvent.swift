@@ -124,7 +124,7 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case skipped(node: String, reason: String, code: SkipReasonCode? = .other)
     /// After the last wave, a pod is about to move to an emptier node. Also records how full the nodes are before the
     /// move.
-    case relocating(RebalancePodMove, NodeUtilizationRange)
+    case relocating(PodMoveForRebalancing, NodeUtilizationRange)
     /// A pod was evicted to move it to an emptier node, and its workload is healthy again. `hasLeft` is false if the
     /// scheduler put the replacement pod on the same node.
     case relocated(pod: PodID, hasLeft: Bool)
@@ -261,7 +261,7 @@ package struct RunSession: Hashable, Sendable, Codable {
     /// SHA-256 of the plan file, in hexadecimal.
     package var plan: String
     /// The playbook's steps, grouped by the nodes that have the same steps.
-    package var steps: [NodeGroupSteps]
+    package var steps: [StepNamesForNodes]
     /// The playbook's inputs, without the secret ones.
     package var inputs: [String: String]
     /// SHA-256 of each file that the run uploads to nodes, in hexadecimal. Nil if there are no such files, or too many
@@ -276,7 +276,7 @@ package struct RunSession: Hashable, Sendable, Codable {
         process: Int,
         release: String,
         plan: String,
-        steps: [NodeGroupSteps],
+        steps: [StepNamesForNodes],
         inputs: [String: String] = [:],
         files: [String: String]? = nil
     ) {
@@ -297,7 +297,7 @@ package struct RunSession: Hashable, Sendable, Codable {
 }
 
 /// A group of nodes, and the names of the playbook steps that run on them.
-package struct NodeGroupSteps: Hashable, Sendable, Codable {
+package struct StepNamesForNodes: Hashable, Sendable, Codable {
     package var nodes: [String]
     package var steps: [String]
 
@@ -307,9 +307,9 @@ package struct NodeGroupSteps: Hashable, Sendable, Codable {
     }
 
     /// Groups the nodes that have the same steps, and sorts the groups.
-    package static func lists(of steps: [String: [String]]) -> [NodeGroupSteps] {
+    package static func lists(of steps: [String: [String]]) -> [StepNamesForNodes] {
         let groups = Dictionary(grouping: steps.keys.sorted()) { steps[$0, default: []] }
-        return groups.map { NodeGroupSteps(nodes: $0.value, steps: $0.key) }
+        return groups.map { StepNamesForNodes(nodes: $0.value, steps: $0.key) }
             .sorted { ($0.nodes.first ?? "") < ($1.nodes.first ?? "") }
     }
 }

@@ -14,7 +14,7 @@ final class HTTPTransfer: Sendable {
     }
 
     /// The result when libcurl passes newly received bytes to the transfer's buffer.
-    enum DeliveryResult {
+    enum BufferWriteResult {
         case accepted
         /// The buffer is full. libcurl must pause, and deliver the bytes again later.
         case paused
@@ -93,7 +93,7 @@ final class HTTPTransfer: Sendable {
         }
     }
 
-    func take(_ bytes: UnsafeRawBufferPointer) -> DeliveryResult {
+    func take(_ bytes: UnsafeRawBufferPointer) -> BufferWriteResult {
         change { state in
             guard state.hasHead else { return .accepted }
             switch mode {

@@ -25,7 +25,7 @@ package struct SigningKey: Sendable, Hashable {
     private let secret: [UInt8]
 
     /// The hash functions for RSA signatures.
-    package enum Digest: Sendable {
+    package enum HashAlgorithm: Sendable {
         case sha1
         case sha256
         case sha512
@@ -46,7 +46,7 @@ package struct SigningKey: Sendable, Hashable {
     ///
     /// - Parameter hash: used only for RSA. The other algorithms have a fixed hash function.
     /// - Returns: nil if libcrypto fails.
-    package func signature(of data: UnsafeRawBufferPointer, hash: Digest = .sha512) -> [UInt8]? {
+    package func signature(of data: UnsafeRawBufferPointer, hash: HashAlgorithm = .sha512) -> [UInt8]? {
         guard let key = makeKey(), let context = EVP_MD_CTX_new() else { return nil }
         defer {
             EVP_MD_CTX_free(context)
@@ -64,7 +64,7 @@ package struct SigningKey: Sendable, Hashable {
 
     /// Returns the hash function to sign with. For ECDSA, RFC 5656, section 6.2.1, defines one for each curve. Ed25519
     /// needs none, because its hash function is built in.
-    private func digest(_ hash: Digest) -> OpaquePointer? {
+    private func digest(_ hash: HashAlgorithm) -> OpaquePointer? {
         switch algorithm {
         case .rsa:
             switch hash {

@@ -114,7 +114,7 @@ package struct NodePlaybookSteps: Sendable {
 }
 
 /// An error that makes the Evenkeel process leave a run at once, without the normal steps of a halt.
-package enum ExecutionError: Error, Hashable, Sendable {
+package enum FatalRunError: Error, Hashable, Sendable {
     /// Another run holds the Lease.
     case leaseHeld(by: String, renewed: Instant?)
     /// Another computer has taken this run over and continued it.
@@ -128,7 +128,7 @@ package enum ExecutionError: Error, Hashable, Sendable {
     case leaseLost(to: String)
 }
 
-extension ExecutionError: CustomStringConvertible {
+extension FatalRunError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .leaseHeld(let holder, let renewed):

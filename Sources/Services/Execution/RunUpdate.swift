@@ -13,7 +13,7 @@ package enum RunUpdate: Sendable {
     /// An informational message that does not change the state of the run.
     case notice(String)
     /// The new maintenance conditions to set in the status of nodes, by node name.
-    case conditions([String: [MaintenanceCondition]])
+    case conditions([String: [MaintenanceNodeCondition]])
     /// The status of the run, sent after each event and each change of the cluster.
     case status(RunStatus)
 }

@@ -68,14 +68,14 @@ package struct SharedRunState: Hashable, Sendable, Codable {
     /// True if this journal is the one with which the run was last executed. The check works even if the journal's
     /// folder has moved or the host was renamed.
     ///
-    /// - Throws: `ExecutionError.journalTruncated` if the journal lacks the last event that is stored in the cluster.
+    /// - Throws: `FatalRunError.journalTruncated` if the journal lacks the last event that is stored in the cluster.
     ///   This can happen if the folder was copied, and the run was continued from the copy.
     package func isLatest(in journal: any RunJournal) async throws -> Bool {
         guard let ownershipID, try await journal.ownershipID(of: run.id) == ownershipID else { return false }
         // Every event in the cluster was first written to the journal, with the same timestamp. So a complete journal
         // has an event at `savedAt`.
         guard try await journal.events(of: run.id).contains(where: { $0.at == savedAt }) else {
-            throw ExecutionError.journalTruncated(keptAt: savedAt)
+            throw FatalRunError.journalTruncated(keptAt: savedAt)
         }
         return true
     }
@@ -245,8 +245,8 @@ actor SharedRunStateWriter {
     /// After a write has failed, further calls write nothing until the retry delay has passed. These calls only check
     /// whether another computer has written the state. The next successful write includes the skipped changes.
     ///
-    /// - Throws: `ExecutionError.takenOver` if another computer has written the state. `ClusterAPIError.unreachable`
-    ///   for the first failed write only.
+    /// - Throws: `FatalRunError.takenOver` if another computer has written the state. `ClusterAPIError.unreachable` for
+    ///   the first failed write only.
     ///
     /// - Parameter event: the event that was just recorded, and led to this state.
     func save(_ state: SharedRunState, after event: RunEvent) async throws {
@@ -285,7 +285,7 @@ actor SharedRunStateWriter {
             } else {
                 try await withTimeout { try await self.replaceCopy(by: text) }
             }
-        if !isOurs { throw ExecutionError.takenOver(by: "another machine", at: nil) }
+        if !isOurs { throw FatalRunError.takenOver(by: "another machine", at: nil) }
     }
 
     /// Checks that no other computer has continued the run, by reading the stored state. Reading may still work while
@@ -299,7 +299,7 @@ actor SharedRunStateWriter {
             return
         }
         guard let seen, seen.version != version, !unconfirmedTexts.contains(seen.text) else { return }
-        throw ExecutionError.takenOver(by: "another machine", at: nil)
+        throw FatalRunError.takenOver(by: "another machine", at: nil)
     }
 
     private func withTimeout<Value: Sendable>(

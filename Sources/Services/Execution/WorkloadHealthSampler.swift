@@ -79,7 +79,7 @@ struct WorkloadHealthSampler {
 extension RunHealthSample {
     /// Converts a health reading into a sample. Nil if the reading is about a node, because a run only samples
     /// workloads and PDBs.
-    fileprivate init?(_ reading: WorkloadPDBOrNodeHealth, at instant: Instant) {
+    fileprivate init?(_ reading: ClusterObjectHealth, at instant: Instant) {
         let subject: WorkloadOrPDB
         switch reading.subject {
         case .workload(let id): subject = .workload(id)

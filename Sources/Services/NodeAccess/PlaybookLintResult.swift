@@ -128,10 +128,10 @@ package struct PlaybookLintResult: Encodable, Sendable {
             var message: String?
             do {
                 if upload.isFolder {
-                    _ = try UploadSourceFolder.files(in: path)
+                    _ = try LocalFolderToUpload.files(in: path)
                     continue
                 }
-                let file = try await UploadSourceFile.open(path)
+                let file = try await LocalFileToUpload.open(path)
                 if let expected = upload.sha256, expected != file.sha256 {
                     message = "\(path) has the SHA-256 digest \(file.sha256), and \(expected) is wanted"
                 }

@@ -9,7 +9,7 @@ extension SSHNodeShell {
     /// connection stays open.
     ///
     /// - Returns: the file's path and its text. The text is not stored anywhere else.
-    /// - Throws: ``SSHError``, or ``NodeFileError``.
+    /// - Throws: ``SSHError``, or ``NodeFileReadError``.
     package func text(ofFirst paths: [String], on node: NodeSSHTarget) async throws -> (path: String, text: String) {
         let script = Self.readScript(paths)
         let found = try await read(script, .no, on: node)
@@ -23,7 +23,7 @@ extension SSHNodeShell {
         if case .text(let path, let text) = asRoot { return (path, text) }
         // The attempt to read the file as root did not even start, so report that sudo failed.
         if case .failed(let message) = asRoot {
-            throw NodeFileError.sudoRefused(node.node, user: user, message: message)
+            throw NodeFileReadError.sudoRefused(node.node, user: user, message: message)
         }
         throw asRoot.error(node.node, paths, user: user, isRoot: true)
     }
@@ -85,7 +85,7 @@ extension SSHNodeShell {
         case missing
         case failed(String)
 
-        func error(_ node: String, _ paths: [String], user: String, isRoot: Bool) -> NodeFileError {
+        func error(_ node: String, _ paths: [String], user: String, isRoot: Bool) -> NodeFileReadError {
             switch self {
             case .unreadable(let path), .text(let path, _):
                 .unreadable(node, path: path, user: user, isRoot: isRoot)
@@ -122,14 +122,14 @@ extension SSHNodeShell {
 }
 
 /// A file on a node could not be read.
-package enum NodeFileError: Error, Hashable, Sendable {
+package enum NodeFileReadError: Error, Hashable, Sendable {
     case missing(String, paths: [String])
     case unreadable(String, path: String, user: String, isRoot: Bool)
     case sudoRefused(String, user: String, message: String)
     case failed(String, message: String)
 }
 
-extension NodeFileError: CustomStringConvertible {
+extension NodeFileReadError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .missing(let node, let paths):

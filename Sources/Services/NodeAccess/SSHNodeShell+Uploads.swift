@@ -44,7 +44,7 @@ extension SSHNodeShell {
 
     private func transfers(ofFolder folder: String, to target: String, mode: UInt32) async throws -> [FileTransfer] {
         let names: [String]
-        do { names = try UploadSourceFolder.files(in: folder) } catch { throw UploadError("\(error)") }
+        do { names = try LocalFolderToUpload.files(in: folder) } catch { throw UploadError("\(error)") }
         let prefix = target.hasSuffix("/") ? target : "\(target)/"
         var all: [FileTransfer] = []
         for name in names {
@@ -60,7 +60,7 @@ extension SSHNodeShell {
     /// Installs a file at its target path. Uses the copy that was uploaded in advance, if there is one. Otherwise
     /// uploads the file now: directly to the target, or through the staging folder if the step uses sudo.
     private func put(
-        _ file: UploadSourceFile,
+        _ file: LocalFileToUpload,
         at target: String,
         mode: UInt32,
         _ work: PlaybookStepExecution
@@ -115,7 +115,7 @@ extension SSHNodeShell {
 
     /// Uploads a file. If the connection breaks, reconnects and resumes.
     func send(
-        _ file: UploadSourceFile,
+        _ file: LocalFileToUpload,
         to target: String,
         permissions: UInt32,
         _ work: PlaybookStepExecution
@@ -140,7 +140,7 @@ extension SSHNodeShell {
 
 /// A local file, and its target path and mode on the node.
 struct FileTransfer {
-    var file: UploadSourceFile
+    var file: LocalFileToUpload
     var target: String
     var mode: UInt32
 }
@@ -159,11 +159,11 @@ extension PlaybookStepExecution {
 
     /// The path on the node at which an uploaded file is kept until a step installs it. The path is relative to the
     /// login user's home folder. Each node has its own subfolder, because nodes may share a home folder.
-    func stagingPath(_ file: UploadSourceFile) -> String { ".evenkeel/\(node.node)/\(file.sha256)" }
+    func stagingPath(_ file: LocalFileToUpload) -> String { ".evenkeel/\(node.node)/\(file.sha256)" }
 
     /// A copy of this context, with environment variables that describe one uploaded file. The scripts that check and
     /// install the file use these variables.
-    func forInstalling(_ file: UploadSourceFile, at target: String, mode: UInt32) -> PlaybookStepExecution {
+    func forInstalling(_ file: LocalFileToUpload, at target: String, mode: UInt32) -> PlaybookStepExecution {
         var work = self
         work.variables = [
             "TARGET": target, "STAGED": stagingPath(file), "DIGEST": file.sha256, "MODE": String(mode, radix: 8),

@@ -13,7 +13,7 @@ package actor SSHNodeShell: NodeShell {
     var connections: [NodeSSHTarget: SSHConnection] = [:]
     /// The pools of connections to jump hosts: one pool for each chain of jump hosts.
     private var jumpPools: [[SSHEndpoint]: JumpHostConnectionPool] = [:]
-    let files = UploadSourceFileCache()
+    let files = LocalFileDigestCache()
     private var isClosed = false
 
     /// Creates the shell. Connections to nodes are opened later, when they are needed.

@@ -14,7 +14,7 @@ struct PersistedAgentState: Codable {
         var order: WorkOrder
         /// The last run at the time when the agent began to execute this order. The agent later compares this value
         /// with the current last run. A difference shows that the order has started or resumed a run.
-        var runBefore: LastRunMarker?
+        var runBefore: RunIDAndSessionCount?
         /// True if the run halted only because the agent had to exit. Only older Evenkeel versions set this field.
         var isInterrupted: Bool?
 
@@ -43,7 +43,7 @@ struct PersistedAgentState: Codable {
     /// The number of the last report.
     var reportNumber = 0
     /// The digests of the last report's content.
-    var lastReportDigests: LastReportHashes?
+    var lastReportDigests: LastAgentReportDigests?
     /// What the agent knew about its cluster when it last polled for orders (its signed instructions).
     var cluster: AgentClusterInfo?
     /// The reason why the scheduled maintenance failed in the agent's last polling cycle.
@@ -67,7 +67,7 @@ struct PersistedAgentState: Codable {
     /// start.
     var needsSnapshot: Bool?
     /// The last halted run for which the agent has tried to take a cluster snapshot.
-    var lastSnapshotRun: LastRunMarker?
+    var lastSnapshotRun: RunIDAndSessionCount?
 
     static func read(from file: String) throws -> PersistedAgentState {
         guard let data = FileManager.default.contents(atPath: file) else {
@@ -148,7 +148,7 @@ extension PersistedAgentState {
 
 /// The ID of the last run, and the number of processes that have worked on it. A changed number means that the run was
 /// resumed.
-struct LastRunMarker: Codable, Equatable {
+struct RunIDAndSessionCount: Codable, Equatable {
     var run: String
     var sessionCount: Int
 

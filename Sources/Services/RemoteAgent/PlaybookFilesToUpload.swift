@@ -59,8 +59,8 @@ package struct PlaybookFilesToUpload: Sendable {
     /// folder may exist only on the remote computer that will execute the plan.
     private static func files(inFolder path: String, from folder: String) throws -> [String] {
         let resolved = localPath(of: path, from: folder)
-        guard !path.isEmpty, UploadSourceFolder.exists(at: resolved) else { return [path] }
-        return try UploadSourceFolder.files(in: resolved).map { path.hasSuffix("/") ? path + $0 : "\(path)/\($0)" }
+        guard !path.isEmpty, LocalFolderToUpload.exists(at: resolved) else { return [path] }
+        return try LocalFolderToUpload.files(in: resolved).map { path.hasSuffix("/") ? path + $0 : "\(path)/\($0)" }
     }
 }
 

@@ -56,7 +56,7 @@ extension RemoteSiteAgent {
     }
 
     /// Restores the real names in a plan that was made from one of this agent's anonymous snapshots.
-    private func restoringRealNames(_ source: LoadedPlan) throws -> LoadedPlan {
+    private func restoringRealNames(_ source: PlanWithFileText) throws -> PlanWithFileText {
         guard let moment = source.plan.anonymizedAt else { return source }
         if let names = try replacedNames().first(where: { $0.at == moment }) { return try source.restored(with: names) }
         throw WorkOrderRejectedError(
@@ -65,8 +65,10 @@ extension RemoteSiteAgent {
         )
     }
 
-    private static func source(of text: String, _ name: String) throws(WorkOrderRejectedError) -> LoadedPlan {
-        do { return try LoadedPlan(text: text, named: "its plan") } catch { throw WorkOrderRejectedError("\(error)") }
+    private static func source(of text: String, _ name: String) throws(WorkOrderRejectedError) -> PlanWithFileText {
+        do { return try PlanWithFileText(text: text, named: "its plan") } catch {
+            throw WorkOrderRejectedError("\(error)")
+        }
     }
 
     // MARK: Watching
@@ -77,7 +79,7 @@ extension RemoteSiteAgent {
     /// - Returns: true if the order has replaced the agent's executable.
     func execute(_ work: PersistedAgentState.ActiveWorkOrder, _ record: inout PersistedAgentState) async throws -> Bool
     {
-        var result: AgentCommandRunner.CommandResult?
+        var result: EvenkeelSubprocessRunner.CommandResult?
         switch work.order.action {
         case .run:
             result = try await withStopOrderPolling(
@@ -93,7 +95,7 @@ extension RemoteSiteAgent {
             result = try await program.run(["abort", "--quiet"] + program.options)
         case .check:
             let arguments = ["doctor", "--output", "json"] + program.clusterOptions
-            record.findings = DoctorFindingCounts(try await program.run(arguments).output).lines
+            record.findings = DoctorReportSummary(try await program.run(arguments).output).lines
             record.needsSnapshot = true
         case .renew:
             guard let file = work.order.files?.first else { return false }

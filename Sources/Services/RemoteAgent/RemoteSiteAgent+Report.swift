@@ -7,7 +7,7 @@ import Rollout
 import Support
 
 extension RemoteSiteAgent {
-    func status() async throws -> AgentCommandRunner.RunStatusOutput? { try await program.status() }
+    func status() async throws -> EvenkeelSubprocessRunner.RunStatusOutput? { try await program.status() }
 
     /// The minimum interval between two reports with the same content, if reports go to a Git repository. Each report
     /// creates a commit there.
@@ -32,7 +32,7 @@ extension RemoteSiteAgent {
             record.needsSnapshot = nil
         }
         (report.failures, report.findings) = (record.failures ?? [], record.findings)
-        let digests = try LastReportHashes(report)
+        let digests = try LastAgentReportDigests(report)
         if !isRepetition(digests, of: record.lastReportDigests) {
             if digests.historyDigest != record.lastReportDigests?.historyDigest { record.reportNumber += 1 }
             (report.number, record.lastReportDigests) = (record.reportNumber, digests)
@@ -46,13 +46,13 @@ extension RemoteSiteAgent {
         try await deliver(from: outbox)
     }
 
-    private func isRepetition(_ digests: LastReportHashes, of last: LastReportHashes?) -> Bool {
+    private func isRepetition(_ digests: LastAgentReportDigests, of last: LastAgentReportDigests?) -> Bool {
         guard settings.isRepository, let last, last.contentDigest == digests.contentDigest else { return false }
         return (.zero..<Self.commitInterval).contains(digests.at.since(last.at))
     }
 
     private func currentReport(
-        _ status: AgentCommandRunner.RunStatusOutput?,
+        _ status: EvenkeelSubprocessRunner.RunStatusOutput?,
         _ record: PersistedAgentState
     ) async throws -> RemoteSiteReport {
         var report = RemoteSiteReport(
@@ -88,7 +88,7 @@ extension RemoteSiteAgent {
     /// - Parameter pause: set if a user has paused a run that had already stopped, for example to wait for its next
     ///   maintenance window. The run's own status does not show such a pause.
     private static func runReport(
-        _ status: AgentCommandRunner.RunStatusOutput,
+        _ status: EvenkeelSubprocessRunner.RunStatusOutput,
         pause: UnattendedMaintenanceState.PendingPauseRequest?
     ) -> RemoteSiteReport.Run {
         var run = RemoteSiteReport.Run(
@@ -112,7 +112,7 @@ extension RemoteSiteAgent {
     ///
     /// - Parameter report: the number of the report that the snapshot belongs to.
     private func takeSnapshot(
-        of status: AgentCommandRunner.RunStatusOutput?,
+        of status: EvenkeelSubprocessRunner.RunStatusOutput?,
         for report: Int,
         to outbox: String,
         _ record: inout PersistedAgentState

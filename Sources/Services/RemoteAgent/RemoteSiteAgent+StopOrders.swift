@@ -10,7 +10,7 @@ extension RemoteSiteAgent {
     func withStopOrderPolling(
         _ record: inout PersistedAgentState,
         _ command: [String]
-    ) async throws -> AgentCommandRunner.CommandResult {
+    ) async throws -> EvenkeelSubprocessRunner.CommandResult {
         try await withStopOrderPolling(&record) { [program] in try await program.run(command) }
     }
 
@@ -115,7 +115,7 @@ extension RemoteSiteAgent {
     /// Pauses the current run with `evenkeel pause`, on behalf of an order (a signed instruction for the agent).
     ///
     /// - Parameter waits: if true, returns only after the run has halted.
-    func pause(by order: WorkOrder, waits: Bool = false) async throws -> AgentCommandRunner.CommandResult {
+    func pause(by order: WorkOrder, waits: Bool = false) async throws -> EvenkeelSubprocessRunner.CommandResult {
         let requester = "order \(order.serial)"
         var result = try await program.run(
             ["pause", "--by", requester] + (waits ? ["--wait"] : []) + program.stateOptions
@@ -123,7 +123,7 @@ extension RemoteSiteAgent {
         if result.failure == nil { return result }
         // The pause command failed because the run has already stopped. Treat that as success, because the run stays
         // stopped until a signed order or a user resumes it.
-        if try await status()?.stoppedBy != nil { return AgentCommandRunner.CommandResult(output: "") }
+        if try await status()?.stoppedBy != nil { return EvenkeelSubprocessRunner.CommandResult(output: "") }
         guard standingSerial != nil else { return result }
         // No run is active, but the maintenance scheduler may be about to start one. Leave a pause request for the
         // scheduler.

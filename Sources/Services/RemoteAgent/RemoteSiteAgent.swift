@@ -13,7 +13,7 @@ package struct RemoteSiteAgent: Sendable {
     package let cluster: AgentClusterInfo
     /// The folder of the agent's own files.
     let folder: String
-    package let program: AgentCommandRunner
+    package let program: EvenkeelSubprocessRunner
     package let maintenance: any ScheduledMaintenanceContext
     let release: String
     let time: any WallClock
@@ -32,7 +32,7 @@ package struct RemoteSiteAgent: Sendable {
         _ settings: RemoteAgentSettings,
         from: String,
         cluster: AgentClusterInfo,
-        program: AgentCommandRunner,
+        program: EvenkeelSubprocessRunner,
         maintenance: any ScheduledMaintenanceContext,
         release: String,
         authorities: String?,

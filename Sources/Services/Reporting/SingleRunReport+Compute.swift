@@ -44,7 +44,7 @@ extension SingleRunReport {
         leftOut = SkippedNodeEntry.all(of: plan, events)
         nodesNotReady = history.runs[0].nodesNotReady(about: .everything) ?? []
         nodesUnproven = timelines.unprovenNodes ?? []
-        notices = PlaybookStepNotice.all(in: events)
+        notices = PlaybookStepReportNote.all(in: events)
         evictions = Self.evictions(events)
         refusals = events.count { if case .evictionRefused = $0.event { true } else { false } }
         mttr = ReliabilityMetrics.toRepair(history.outages(in: time))?.seconds

@@ -14,11 +14,11 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
     /// The nodes that the user selected for the run, but that were skipped.
     package var leftOut: [SkippedNodeEntry]
     /// Every node that turned NotReady during the run.
-    package var nodesNotReady: [NotReadyPeriod]
+    package var nodesNotReady: [NodeNotReadyPeriod]
     /// The nodes that are back in service, but have not yet shown that they can start a pod.
     package var nodesUnproven: [String]
     /// The lines that playbook steps wrote for the report.
-    package var notices: [PlaybookStepNotice]
+    package var notices: [PlaybookStepReportNote]
     /// The number of pods whose eviction or deletion the API server accepted.
     package var evictions: Int
     /// The number of eviction requests that the API server refused temporarily.

@@ -12,7 +12,7 @@ extension HealthObservationDatabase: HealthObservationLog {
                 """
             let selections = try Self.selections(db)
             return try Row.fetchAll(db, sql: sql).compactMap { row in
-                guard let subject = HealthObservation.WorkloadPDBOrNode(kind: row[0], name: row[1]) else { return nil }
+                guard let subject = HealthObservation.ObservedObject(kind: row[0], name: row[1]) else { return nil }
                 return HealthObservation(
                     at: Instant(milliseconds: row[3]),
                     subject: subject,
@@ -89,7 +89,7 @@ extension HealthObservationDatabase: HealthObservationLog {
         )
         let selection = try db.cachedStatement(sql: "INSERT OR IGNORE INTO selections VALUES (?, ?)")
         let observation = try db.cachedStatement(sql: "INSERT OR REPLACE INTO observations VALUES (?, ?, ?, ?)")
-        var ids: [HealthObservation.WorkloadPDBOrNode: (id: Int64, zone: String?)] = [:]
+        var ids: [HealthObservation.ObservedObject: (id: Int64, zone: String?)] = [:]
         for seen in observations {
             if ids[seen.subject].map({ $0.zone != seen.zone }) ?? true {
                 let (kind, name) = seen.subject.columns
@@ -110,7 +110,7 @@ extension HealthObservationDatabase: HealthObservationLog {
     }
 }
 
-extension HealthObservation.WorkloadPDBOrNode {
+extension HealthObservation.ObservedObject {
     /// The values of the `kind` and `name` columns for this observed object, such as a workload or a node.
     package var columns: (kind: String, name: String) {
         switch self {

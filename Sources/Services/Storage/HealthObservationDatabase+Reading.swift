@@ -21,7 +21,7 @@ extension HealthObservationDatabase {
             let shared = all.overlaps
             let selections = try Self.selections(db)
             for row in try Row.fetchAll(db, sql: "SELECT id, kind, name, zone FROM subjects") {
-                guard let subject = HealthObservation.WorkloadPDBOrNode(kind: row[1], name: row[2]) else { continue }
+                guard let subject = HealthObservation.ObservedObject(kind: row[1], name: row[2]) else { continue }
                 let id: Int64 = row[0]
                 var timeline = HealthTimeline(try Self.steps(of: id, in: window, db)).withoutFalseRecoveries(in: shared)
                 if timeline.steps.isEmpty { continue }

@@ -45,7 +45,7 @@ extension HistoryImportExport {
         observations: @autoclosure () throws -> HealthObservationDatabase,
         check: (String?) throws -> Void = { _ in }
     ) async throws -> Counts {
-        var reader = ExportParser()
+        var reader = ExportedHistoryParser()
         for line in lines where !line.isEmpty { try reader.parse(line) }
         try reader.finish()
         let history = reader
@@ -58,7 +58,7 @@ extension HistoryImportExport {
         return history.counts
     }
 
-    private static func store(_ history: ExportParser, observationsIn db: Database) throws {
+    private static func store(_ history: ExportedHistoryParser, observationsIn db: Database) throws {
         let merger = HealthObservationMerger(
             existing: try HealthObservationDatabase.spans(db),
             imported: history.spans.map {
@@ -94,7 +94,7 @@ extension HistoryImportExport {
     }
 
     private static func store(
-        _ imported: [ExportLine],
+        _ imported: [ExportedHistoryLine],
         of id: Int64,
         _ merger: HealthObservationMerger,
         _ db: Database
@@ -114,7 +114,7 @@ extension HistoryImportExport {
 
 extension HistoryImportExport {
     /// One line of an export, of any type.
-    struct ExportLine: Decodable, Sendable {
+    struct ExportedHistoryLine: Decodable, Sendable {
         var type: String
         var version: Int?
         var run, by, cluster, plan, kind, name, node, workloads, body, term, from: String?
@@ -125,26 +125,28 @@ extension HistoryImportExport {
     }
 
     /// Parses the lines of an export, and groups them by type.
-    struct ExportParser: Sendable {
+    struct ExportedHistoryParser: Sendable {
         private var hasHeader = false
         private var hasEnd = false
         /// The cluster's identity. Nil if the export does not have it.
         private(set) var cluster: String?
-        private(set) var records: [ExportLine] = []
-        private(set) var runs: [ExportLine] = []
-        private(set) var entries: [ExportLine] = []
-        private(set) var samples: [ExportLine] = []
-        private(set) var spans: [ExportLine] = []
-        private(set) var subjects: [(line: ExportLine, observations: [ExportLine])] = []
-        private(set) var probes: [(line: ExportLine, spans: [ExportLine], looks: [ExportLine])] = []
-        private(set) var labels: [ExportLine] = []
-        private(set) var objectives: ExportLine?
+        private(set) var records: [ExportedHistoryLine] = []
+        private(set) var runs: [ExportedHistoryLine] = []
+        private(set) var entries: [ExportedHistoryLine] = []
+        private(set) var samples: [ExportedHistoryLine] = []
+        private(set) var spans: [ExportedHistoryLine] = []
+        private(set) var subjects: [(line: ExportedHistoryLine, observations: [ExportedHistoryLine])] = []
+        private(set) var probes:
+            [(line: ExportedHistoryLine, spans: [ExportedHistoryLine], looks: [ExportedHistoryLine])] = []
+        private(set) var labels: [ExportedHistoryLine] = []
+        private(set) var objectives: ExportedHistoryLine?
         private(set) var counts = Counts()
         private var number = 0
 
         mutating func parse(_ text: String) throws {
             number += 1
-            guard let line = tryOrLog({ try JSONDecoder().decode(ExportLine.self, from: Data(text.utf8)) }) else {
+            guard let line = tryOrLog({ try JSONDecoder().decode(ExportedHistoryLine.self, from: Data(text.utf8)) })
+            else {
                 throw hasHeader ? ImportError.badLine(number) : ImportError.noHistory
             }
             guard hasHeader else { return try begin(line) }
@@ -156,7 +158,7 @@ extension HistoryImportExport {
             guard hasEnd else { throw ImportError.truncated(after: number) }
         }
 
-        private mutating func begin(_ line: ExportLine) throws {
+        private mutating func begin(_ line: ExportedHistoryLine) throws {
             guard line.type == "evenkeel-history", let version = line.version else { throw ImportError.noHistory }
             guard version <= HistoryImportExport.version else { throw ImportError.newer(version: version) }
             hasHeader = true
@@ -165,7 +167,7 @@ extension HistoryImportExport {
             hasEnd = version < 3
         }
 
-        private mutating func sort(_ line: ExportLine) throws {
+        private mutating func sort(_ line: ExportedHistoryLine) throws {
             switch line.type {
             case "record" where line.id != nil && line.sequence != nil: records.append(line)
             case "run" where line.id != nil && line.plan != nil:
@@ -194,7 +196,7 @@ extension HistoryImportExport {
         }
 
         /// True if the body of the line can be decoded. One unreadable entry would make the whole journal unreadable.
-        private func canDecode<Value: Decodable>(_ type: Value.Type, _ line: ExportLine) -> Bool {
+        private func canDecode<Value: Decodable>(_ type: Value.Type, _ line: ExportedHistoryLine) -> Bool {
             tryOrLog { try JSONDecoder().decode(type, from: Data((line.body ?? "").utf8)) } != nil
         }
     }

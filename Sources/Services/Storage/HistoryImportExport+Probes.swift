@@ -44,7 +44,7 @@ extension HistoryImportExport {
 
     /// Imports availability probes, service level objectives and workload labels. An imported probe is the same as a
     /// stored one if workload, name and start time are equal.
-    static func store(_ history: ExportParser, probesIn db: Database) throws {
+    static func store(_ history: ExportedHistoryParser, probesIn db: Database) throws {
         for probe in history.probes {
             let line = probe.line
             let key: StatementArguments = [line.workloads, line.name, line.at]

@@ -5,11 +5,11 @@ import GRDB
 /// Several computers may have executed one run in turn. Each computer's entries are imported completely or not at all,
 /// and are never mixed with another computer's entries.
 struct RunImporter {
-    private let history: HistoryImportExport.ExportParser
-    private let entries: [String?: [HistoryImportExport.ExportLine]]
-    private let samples: [String?: [HistoryImportExport.ExportLine]]
+    private let history: HistoryImportExport.ExportedHistoryParser
+    private let entries: [String?: [HistoryImportExport.ExportedHistoryLine]]
+    private let samples: [String?: [HistoryImportExport.ExportedHistoryLine]]
 
-    init(_ history: HistoryImportExport.ExportParser) {
+    init(_ history: HistoryImportExport.ExportedHistoryParser) {
         self.history = history
         entries = Dictionary(grouping: history.entries, by: \.run)
         samples = Dictionary(grouping: history.samples, by: \.run)
@@ -28,7 +28,7 @@ struct RunImporter {
         for run in history.runs { try store(run, db) }
     }
 
-    private func store(_ run: HistoryImportExport.ExportLine, _ db: Database) throws {
+    private func store(_ run: HistoryImportExport.ExportedHistoryLine, _ db: Database) throws {
         let id = run.id ?? ""
         let lines = entries[run.term ?? id, default: []].sorted { ($0.sequence ?? 0) < ($1.sequence ?? 0) }
         var ownership = RunOwnership(id: run.term ?? "\(Self.legacyPrefix) \(id)", run: id, key: id)
@@ -71,7 +71,7 @@ struct RunImporter {
     /// computer executed a run. Exports from older Evenkeel releases do not contain these IDs.
     private static let legacyPrefix = "earlier"
 
-    private func insert(_ lines: [HistoryImportExport.ExportLine], under key: String, _ db: Database) throws {
+    private func insert(_ lines: [HistoryImportExport.ExportedHistoryLine], under key: String, _ db: Database) throws {
         var writer = RunEventRowWriter()
         for line in lines {
             let (sequence, at, body) = (line.sequence ?? 0, line.at ?? 0, line.body ?? "")
@@ -88,7 +88,11 @@ struct RunImporter {
 
     /// True if the exported events equal the events that the journal stores under `key`. An event is compared only if
     /// its sequence number exists both in the export and in the journal.
-    private func isSame(_ lines: [HistoryImportExport.ExportLine], as key: String, _ db: Database) throws -> Bool {
+    private func isSame(
+        _ lines: [HistoryImportExport.ExportedHistoryLine],
+        as key: String,
+        _ db: Database
+    ) throws -> Bool {
         let rows = try Row.fetchAll(db, sql: "SELECT sequence, event FROM events WHERE run = ?", arguments: [key])
         let known = Dictionary(uniqueKeysWithValues: rows.map { ($0[0] as Int64, $0[1] as String) })
         return lines.filter { $0.type == "event" }.allSatisfy { line in
@@ -100,7 +104,7 @@ struct RunImporter {
     /// executed the run). For another computer's period, the local journal may have only the short summary of events
     /// that was stored in the cluster.
     private func hasMoreEntries(
-        _ lines: [HistoryImportExport.ExportLine],
+        _ lines: [HistoryImportExport.ExportedHistoryLine],
         than ownership: RunOwnership,
         adopted: Int64,
         _ db: Database

@@ -3,7 +3,7 @@ import GRDB
 package import Rollout
 
 /// The position up to which a reader has read a run that may still be active.
-package struct JournalPosition: Hashable, Sendable {
+package struct JournalReaderPosition: Hashable, Sendable {
     /// The value of the `run` column under which the run's new entries are stored. The value may change when another
     /// computer takes the run over. Nil before the first read.
     fileprivate var key: String?
@@ -27,11 +27,11 @@ extension SQLiteJournal {
     /// Reads the entries after `position`, and moves `position` to the end.
     ///
     /// If another computer has taken the run over in the meantime, reads the run from its beginning.
-    package func follow(_ run: String, from position: inout JournalPosition) async throws -> JournalTail {
+    package func follow(_ run: String, from position: inout JournalReaderPosition) async throws -> JournalTail {
         let old = position
         let (tail, new) = try await read { [file] db in
             let key = try RunOwnershipHistory(of: run, db).parts.last?.key ?? run
-            var new = JournalPosition()
+            var new = JournalReaderPosition()
             new.key = key
             new.event =
                 try Int64.fetchOne(db, sql: "SELECT max(sequence) FROM events WHERE run = ?", arguments: [key]) ?? 0

@@ -8,7 +8,7 @@ import Testing
 
 /// Expects that a snapshot gives the same plan as its cluster, also after it is anonymized.
 func expectSamePlan(
-    from snapshot: any PortableSnapshot,
+    from snapshot: any ExportableClusterSnapshot,
     as plan: Plan,
     sourceLocation: SourceLocation = #_sourceLocation
 ) throws {
@@ -29,7 +29,7 @@ func expectSamePlan(
     #expect(try ComparablePlanText(other, back).lines == expected, sourceLocation: sourceLocation)
 }
 
-private func read(_ snapshot: any PortableSnapshot) throws -> Cluster {
+private func read(_ snapshot: any ExportableClusterSnapshot) throws -> Cluster {
     var collector = KubernetesObjectCollector()
     try snapshot.file().withUnsafeBytes { try SnapshotReader.read($0, "taken", into: &collector) }
     return (consume collector).cluster()

@@ -14,9 +14,9 @@ import Testing
             """
         ).probes
         let url = "https://shop.internal/healthz"
-        let page = ProbeSettings.ProbeMethod.http(url: url, statuses: 200...200, body: "ok")
-        let query = ProbeSettings.ProbeMethod.prometheus(query: "up", server: "http://p:9090", atLeast: 0.5)
-        let expected: [ProbeSettings] = [
+        let page = AvailabilityProbeSettings.ProbeMethod.http(url: url, statuses: 200...200, body: "ok")
+        let query = AvailabilityProbeSettings.ProbeMethod.prometheus(query: "up", server: "http://p:9090", atLeast: 0.5)
+        let expected: [AvailabilityProbeSettings] = [
             .init(workload: "shop/web", name: url, target: page, interval: .milliseconds(500), timeout: .seconds(1)),
             .init(workload: "shop/web", name: "port", target: .tcp(host: "10.0.0.7", port: 443), via: "bastion-1"),
             .init(workload: "shop/queue", name: "redis-cli ping", target: .command("redis-cli ping")),

@@ -16,7 +16,7 @@ import Testing
 extension EndToEndTests {
     /// Tests probes and gates against real servers, both directly and through a real sshd.
     struct ProbeTests {
-        private typealias Target = ProbeSettings.ProbeMethod
+        private typealias Target = AvailabilityProbeSettings.ProbeMethod
 
         private static func page(_ web: TestWebServer, body: String? = nil) -> Target {
             .http(url: "\(web.url)/healthz", statuses: 200...399, body: body)
@@ -35,7 +35,13 @@ extension EndToEndTests {
                 via: String? = nil,
                 within timeout: Duration = .seconds(20)
             ) async throws -> ProbeVerdict {
-                let probe = ProbeSettings(workload: "shop/web", name: "up", target: target, timeout: timeout, via: via)
+                let probe = AvailabilityProbeSettings(
+                    workload: "shop/web",
+                    name: "up",
+                    target: target,
+                    timeout: timeout,
+                    via: via
+                )
                 let found = try await prober.runProbe(probe)
                 return if case .good = found { .good } else if found == .failed { .failed } else { .missed }
             }
@@ -103,7 +109,9 @@ extension EndToEndTests {
             async throws
         {
             try await withNodes { shell, nodes, _ in
-                let check = SingleProbeCheck(prober: DefaultWorkloadProber(tunnels: ProbeTunnels(shell, nodes: nodes)))
+                let check = SingleProbeCheck(
+                    prober: DefaultWorkloadProber(tunnels: AvailabilityProbeSSHTunnels(shell, nodes: nodes))
+                )
                 try await TestWebServer.serve { web async throws in
                     for target in [Self.page(web, body: "well"), Self.port(web.port), .command("exit 0")] {
                         #expect(try await check(target, via: "n-1") == .good, "\(target)")

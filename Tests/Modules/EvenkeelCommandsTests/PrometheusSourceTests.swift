@@ -17,9 +17,9 @@ extension EndToEndTests {
             to: Instant(milliseconds: (start + 600) * 1000)
         )
 
-        private static func probe(_ server: String) -> ProbeSettings {
-            let target = ProbeSettings.ProbeMethod.prometheus(query: "up + 0", server: server, atLeast: 1)
-            return ProbeSettings(workload: "shop/web", name: "up", target: target, interval: .seconds(15))
+        private static func probe(_ server: String) -> AvailabilityProbeSettings {
+            let target = AvailabilityProbeSettings.ProbeMethod.prometheus(query: "up + 0", server: server, atLeast: 1)
+            return AvailabilityProbeSettings(workload: "shop/web", name: "up", target: target, interval: .seconds(15))
         }
 
         private static func matrix(_ series: [[(Int64, String)]]) -> String {
@@ -65,7 +65,7 @@ extension EndToEndTests {
             #expect(try await PrometheusHistoryReader(configuredProbes: [unreachable]).records(in: Self.window).isEmpty)
         }
 
-        private static func expect(_ text: String, asking probe: ProbeSettings) async {
+        private static func expect(_ text: String, asking probe: AvailabilityProbeSettings) async {
             await #expect {
                 _ = try await PrometheusHistoryReader(commandLineProbes: [probe]).records(in: window)
             } throws: { ($0 as? UserError).map { "\($0)".contains(text) } ?? false }

@@ -51,6 +51,6 @@ struct ManualDrainTests {
         var plan = plan
         // The planner returns no waves while the PDB allows no eviction.
         plan.waves = []
-        #expect(try LoadedPlan(of: record(plan)).plan.nodes == ["a"])
+        #expect(try PlanWithFileText(of: record(plan)).plan.nodes == ["a"])
     }
 }

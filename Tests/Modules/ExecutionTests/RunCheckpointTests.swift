@@ -131,7 +131,7 @@ struct RunCheckpointTests {
             digest.add(RecordedEvent(at: now, event: event), in: rollout.wave)
             rollout.apply(event, at: now)
         }
-        let lists = NodeGroupSteps.lists(of: outline.steps)
+        let lists = StepNamesForNodes.lists(of: outline.steps)
         add(.sessionStarted(by: RunSession(user: "ops@laptop", process: 1, release: "1", plan: "abc", steps: lists)))
         var largest = 0
         for (index, nodes) in waves.enumerated() {

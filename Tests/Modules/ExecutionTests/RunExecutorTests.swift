@@ -94,7 +94,7 @@ struct RunExecutorTests {
 
     @Test func `nothing is written if another run holds the Lease`() async throws {
         let rig = RunExecutorFixture(on: FakeControl(leaseHolder: "run-0"))
-        await #expect(throws: ExecutionError.leaseHeld(by: "run-0", renewed: nil)) {
+        await #expect(throws: FatalRunError.leaseHeld(by: "run-0", renewed: nil)) {
             try await rig.makeExecutor().run()
         }
         #expect(await rig.control.writes.isEmpty)
@@ -110,7 +110,7 @@ struct RunExecutorTests {
         }
         var rig = RunExecutorFixture(on: control, shell: shell)
         rig.time = time
-        await #expect(throws: ExecutionError.leaseLost(to: "run-2")) { try await rig.makeExecutor().run() }
+        await #expect(throws: FatalRunError.leaseLost(to: "run-2")) { try await rig.makeExecutor().run() }
         #expect(await shell.performed.isEmpty)
     }
 

@@ -21,7 +21,7 @@ struct RunTakeoverTests {
         of voyage: RunSimulation,
         meddling: @escaping (inout SimulatedWorld, Instant) -> Void = { _, _ in }
     ) -> String? {
-        let error = #expect(throws: ExecutionError.self) { try voyage.runProcess(meddling: meddling) }
+        let error = #expect(throws: FatalRunError.self) { try voyage.runProcess(meddling: meddling) }
         return error.flatMap { Mirror(reflecting: $0).children.first?.label }
     }
 

@@ -10,14 +10,18 @@ struct APIFailoverTests {
     /// A route through another machine, which the test can break.
     private final class FakeTunnelRoute: APIServerRoute, APIConnection {
         let config: Kubeconfig
-        let address: APIAddress?
+        let address: APIServerHostAndPort?
         let name = "gate"
         let state = Mutex((opened: 0, isBroken: false, isClosed: false))
         private let failure: String?
         private let refusal: ClusterAPIError?
 
-        init(_ config: Kubeconfig, address: APIAddress? = nil, failure: String? = nil, refusal: ClusterAPIError? = nil)
-        {
+        init(
+            _ config: Kubeconfig,
+            address: APIServerHostAndPort? = nil,
+            failure: String? = nil,
+            refusal: ClusterAPIError? = nil
+        ) {
             (self.config, self.address, self.failure, self.refusal) = (config, address, failure, refusal)
         }
 
@@ -159,7 +163,10 @@ struct APIFailoverTests {
             )
             do {
                 try await use([
-                    FakeTunnelRoute(config, address: host.map { _ in APIAddress(host: "127.0.0.2", port: port) })
+                    FakeTunnelRoute(
+                        config,
+                        address: host.map { _ in APIServerHostAndPort(host: "127.0.0.2", port: port) }
+                    )
                 ])
                 #expect(lacks == nil)
             } catch ClusterAPIError.refused(let line) {

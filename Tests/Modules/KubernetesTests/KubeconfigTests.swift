@@ -178,7 +178,7 @@ struct KubeconfigTests {
 
     @Test func `a self-contained remote kubeconfig is read like a local one`() throws {
         let config = try Kubeconfig.read(text: Self.config(), from: "admin.conf on cp-1")
-        #expect(config.token == "t" && config.address == APIAddress(host: "h", port: 6443))
+        #expect(config.token == "t" && config.address == APIServerHostAndPort(host: "h", port: 6443))
         let error = KubeconfigError.invalid("x on cp-1", why: "it is no kubeconfig")
         #expect(throws: error) { try Kubeconfig.read(text: "[]", from: "x on cp-1") }
     }

@@ -14,7 +14,7 @@ struct KubernetesSnapshotTests {
     ]
     private let folder = ScratchFolder()
 
-    private func text(_ snapshot: any PortableSnapshot) throws -> String {
+    private func text(_ snapshot: any ExportableClusterSnapshot) throws -> String {
         String(decoding: try snapshot.file().withUnsafeBytes { try Gzip.decompressFile($0) }, as: UTF8.self)
     }
 

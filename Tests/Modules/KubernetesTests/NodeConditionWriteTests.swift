@@ -19,7 +19,7 @@ struct NodeConditionWriteTests {
 
     /// Returns the conditions that are patched, indexed by type. Nil if no patch is sent.
     private func write(
-        _ signs: [MaintenanceCondition],
+        _ signs: [MaintenanceNodeCondition],
         over conditions: [String]
     ) async throws -> [String: [String: String]]? {
         let node = """
@@ -43,7 +43,7 @@ struct NodeConditionWriteTests {
     }
 
     @Test func `a new condition is written, and outdated ones are removed`() async throws {
-        let written = try await write([MaintenanceCondition(.drained, "empty")], over: [Self.ready, Self.ours])
+        let written = try await write([MaintenanceNodeCondition(.drained, "empty")], over: [Self.ready, Self.ours])
         #expect(written?.keys.sorted() == ["DrainInProgress", "Drained"])
         #expect(written?["DrainInProgress"]?["$patch"] == "delete")
         let drained = try #require(written?["Drained"])
@@ -52,17 +52,17 @@ struct NodeConditionWriteTests {
     }
 
     @Test func `a new message does not change the condition's lastTransitionTime`() async throws {
-        let written = try await write([MaintenanceCondition(.draining, "waits for shop/web-1")], over: [Self.ours])
+        let written = try await write([MaintenanceNodeCondition(.draining, "waits for shop/web-1")], over: [Self.ours])
         #expect(written?["DrainInProgress"]?["message"] == "waits for shop/web-1")
         #expect(written?["DrainInProgress"]?["lastTransitionTime"] == nil)
     }
 
     @Test func `unchanged conditions and those of other writers are not touched`() async throws {
-        #expect(try await write([MaintenanceCondition(.draining, "its pods leave")], over: [Self.ours]) == nil)
+        #expect(try await write([MaintenanceNodeCondition(.draining, "its pods leave")], over: [Self.ours]) == nil)
         #expect(try await write([], over: [Self.ready]) == nil)
         let theirs = Self.condition("MaintenancePlanned", "AdminRequested", "new disks")
         #expect(try await write([], over: [theirs]) == nil)
-        #expect(try await write([MaintenanceCondition(.planned, "tonight")], over: [theirs]) == nil)
+        #expect(try await write([MaintenanceNodeCondition(.planned, "tonight")], over: [theirs]) == nil)
     }
 
     @Test(arguments: [("v1.36.2", false), ("v1.37.0", true), ("v1.38.1+k3s1", true)])

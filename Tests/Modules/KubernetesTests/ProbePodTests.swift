@@ -85,7 +85,7 @@ struct ProbePodTests {
     }
 
     @Test func `lists and watches leave the probe pod out, but no other pod with its label`() throws {
-        let probe = ProbePod.manifest(on: "n1", image: "pause")
+        let probe = ProbePodManifest.manifest(on: "n1", image: "pause")
         let other = probe.replacing("evenkeel-probe-n1", with: "other")
         #expect(
             try KubernetesObjectCollector(reading: [("Pod", probe), ("Pod", other)]).pods.map(\.id.name) == ["other"]

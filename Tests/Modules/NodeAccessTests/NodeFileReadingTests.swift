@@ -14,7 +14,7 @@ struct NodeFileReadingTests {
             let found = try await shell.text(ofFirst: paths, on: node.target)
             #expect(found.path == paths[1] && found.text == text && !node.exists("pasted"))
             #expect(try await shell.text(ofFirst: [node.path("empty")], on: node.target).text.isEmpty)
-            await #expect(throws: NodeFileError.missing("node-1", paths: ["/no/a", "/no/b"])) {
+            await #expect(throws: NodeFileReadError.missing("node-1", paths: ["/no/a", "/no/b"])) {
                 try await shell.text(ofFirst: ["/no/a", "/no/b"], on: node.target)
             }
         }
@@ -26,7 +26,7 @@ struct NodeFileReadingTests {
         try await SSHTestNode.run { node in
             func read(_ path: String) async throws -> String {
                 do { return try await node.shell().text(ofFirst: [path], on: node.target).text } catch let error
-                    as NodeFileError
+                    as NodeFileReadError
                 {
                     return error.description
                 }
@@ -34,7 +34,7 @@ struct NodeFileReadingTests {
             try node.useSudo(wanting: "hunter2", given: "hunter2")
             #expect(try await read(node.path("boot")) == "old\n")
             #expect(!node.exists("calls"))
-            #expect(try await read("/no") == NodeFileError.missing("node-1", paths: ["/no"]).description)
+            #expect(try await read("/no") == NodeFileReadError.missing("node-1", paths: ["/no"]).description)
             #expect(node.exists("calls"))
             for (password, words) in [(nil, "a password is required"), ("wolves", "1 incorrect password attempt")] {
                 node.options.sudoPassword = password

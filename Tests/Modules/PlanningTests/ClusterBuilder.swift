@@ -99,7 +99,7 @@ struct ClusterBuilder {
         _ name: String,
         app: String,
         _ rule: DisruptionBudget.Rule,
-        unhealthy: DisruptionBudget.UnhealthyPodEviction = .ifHealthyBudget,
+        unhealthy: DisruptionBudget.UnhealthyPodEvictionPolicy = .ifHealthyBudget,
         status: DisruptionBudget.Status? = nil
     ) {
         let (id, pods) = (shop(name), selector(app: app))

@@ -42,7 +42,7 @@ import Testing
             ),
             Finding(rule: .nothingToDo, severity: .note, message: "nothing", fix: "nothing"),
         ],
-        bounds: MinimumPlanCost(waves: 1, rounds: 1, evictions: 1)
+        bounds: PlanLowerBounds(waves: 1, rounds: 1, evictions: 1)
     )
 
     private static let plainest = Plan([], PlanRequest(purpose: .maintenance), MaintenancePolicy(defaultBudget: nil))
@@ -78,7 +78,7 @@ import Testing
             Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [], version: v(29), isCanary: true)
         ],
         findings: [],
-        bounds: MinimumPlanCost(waves: 1, rounds: 1, evictions: 0),
+        bounds: PlanLowerBounds(waves: 1, rounds: 1, evictions: 0),
         estimate: EstimatedDurationRange(low: 90.5, high: 900)
     )
 

@@ -36,7 +36,7 @@ import Testing
     ) {
         let plan = plan(of: 4, nodes: ["w-1"]) { builder in
             builder.addWorkload("web", on: ["w-1", "w-2", "w-3"])
-            let unhealthy: DisruptionBudget.UnhealthyPodEviction = alwaysAllow ? .alwaysAllow : .ifHealthyBudget
+            let unhealthy: DisruptionBudget.UnhealthyPodEvictionPolicy = alwaysAllow ? .alwaysAllow : .ifHealthyBudget
             builder.addBudget("guard", app: "web", rule, unhealthy: unhealthy, status: status)
             // The last pods fail first, so the pod on w-1 is healthy unless all pods are unready.
             for number in 0..<unready { builder["web-\(3 - number)"].ready = false }
@@ -275,7 +275,7 @@ import Testing
         let plan = plan(of: 1, nodes: ["w-9"]) { $0.addBudget("stray", app: "nothing", .minAvailable(.count(1))) }
         #expect(plan.finding(.emptyBudget)?.budget == shop("stray"))
         #expect(plan.finding(.nothingToDo)?.severity == .warning)
-        #expect(plan.bounds == MinimumPlanCost(waves: 0, rounds: 0, evictions: 0))
+        #expect(plan.bounds == PlanLowerBounds(waves: 0, rounds: 0, evictions: 0))
     }
 
     @Test func `findings are sorted with obstacles first, then by rule, node and pod`() {

@@ -41,7 +41,7 @@ extension Plan {
         _ policy: MaintenancePolicy = MaintenancePolicy(),
         at now: Instant = Instant(milliseconds: 0)
     ) {
-        let bounds = MinimumPlanCost(waves: 0, rounds: 0, evictions: 0)
+        let bounds = PlanLowerBounds(waves: 0, rounds: 0, evictions: 0)
         self.init(request: request, policy: policy, createdAt: now, waves: waves, findings: [], bounds: bounds)
     }
 

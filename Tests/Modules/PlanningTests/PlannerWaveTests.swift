@@ -37,7 +37,7 @@ import Testing
         }
         #expect(plan.waves.map(\.rounds) == [2])
         #expect(plan.waves.first?.budgets == [DisruptionBudgetUsage(budget: "shop/web", evictions: 2, allowed: 1)])
-        #expect(plan.bounds == MinimumPlanCost(waves: 1, rounds: 2, evictions: 2))
+        #expect(plan.bounds == PlanLowerBounds(waves: 1, rounds: 2, evictions: 2))
     }
 
     @Test func `a workload without a PDB is limited only by the default budget, if there is one`() {

@@ -8,7 +8,7 @@ struct VerifierBudgetTests {
     private func disruptionsAllowed(
         _ rule: DisruptionBudget.Rule?,
         down: Int = 0,
-        unhealthy: DisruptionBudget.UnhealthyPodEviction = .ifHealthyBudget,
+        unhealthy: DisruptionBudget.UnhealthyPodEvictionPolicy = .ifHealthyBudget,
         replicas: Int = 5,
         default defaultBudget: CountOrPercent? = nil
     ) -> PlanVerifier.DisruptionsAllowed {
@@ -55,12 +55,12 @@ struct VerifierBudgetTests {
 
     /// Checks whether the unready pod `web-1` counts against its PDB.
     @Test(arguments: [
-        (DisruptionBudget.UnhealthyPodEviction.alwaysAllow, DisruptionBudget.Rule.minAvailable(.count(5)), false),
+        (DisruptionBudget.UnhealthyPodEvictionPolicy.alwaysAllow, DisruptionBudget.Rule.minAvailable(.count(5)), false),
         (.ifHealthyBudget, .minAvailable(.count(4)), false), (.ifHealthyBudget, .minAvailable(.count(5)), true),
         (.ifHealthyBudget, .minAvailable(.count(0)), true),
     ])
     func `an unready pod is counted as the eviction API does`(
-        policy: DisruptionBudget.UnhealthyPodEviction,
+        policy: DisruptionBudget.UnhealthyPodEvictionPolicy,
         rule: DisruptionBudget.Rule,
         counted: Bool
     ) {

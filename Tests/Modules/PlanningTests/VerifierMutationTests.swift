@@ -228,7 +228,7 @@ extension VerifierMutationTests {
             for name in plan.builder.nodes.map(\.name) {
                 plan[node: name].labels["kubernetes.io/os"] = name == step.move.to ? "windows" : "linux"
             }
-            return step.refused(.images(ImageNodeRequirements(system: "linux")))
+            return step.refused(.images(ContainerImageRequirements(system: "linux")))
         },
         every("to a full node", departures) { plan, step in
             plan[node: step.move.to].allocatable.pods = 1

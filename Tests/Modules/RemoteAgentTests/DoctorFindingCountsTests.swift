@@ -11,11 +11,11 @@ struct DoctorFindingCountsTests {
             {"check": "unhealthy-pod", "severity": "warning", "subject": "shop/api-1", "message": "m", "fix": "f"},
             {"check": "unhealthy-pod", "severity": "warning", "subject": "shop/api-2", "message": "m", "fix": "f"}]}
             """
-        #expect(DoctorFindingCounts(text).lines == ["1 broken: missing-pods", "2 warnings: unhealthy-pod"])
+        #expect(DoctorReportSummary(text).lines == ["1 broken: missing-pods", "2 warnings: unhealthy-pod"])
     }
 
     @Test func `a healthy cluster has no findings, and a failed check has one`() {
-        #expect(DoctorFindingCounts(#"{"findings": []}"#).lines.isEmpty)
-        #expect(DoctorFindingCounts("").lines.count == 1)
+        #expect(DoctorReportSummary(#"{"findings": []}"#).lines.isEmpty)
+        #expect(DoctorReportSummary("").lines.count == 1)
     }
 }

@@ -25,10 +25,10 @@ struct MeasuredDurationsTests {
     }
 
     @Test func `fewer than five measurements keep the defaults, and five give a range`() {
-        #expect(MeasuredDurations([]).estimates() == defaults)
+        #expect(PastRunDurations([]).estimates() == defaults)
         let nodes = (1...5).map { node("w-\($0)", drain: 0, service: Double($0 * 100)) }
-        #expect(MeasuredDurations(Array(nodes.dropLast())).estimates() == defaults)
-        let measured = MeasuredDurations(nodes)
+        #expect(PastRunDurations(Array(nodes.dropLast())).estimates() == defaults)
+        let measured = PastRunDurations(nodes)
         #expect(measured.maintenanceCount == 5)
         #expect(measured.estimates().maintenance == EstimatedDurationRange(low: 100, high: 500))
         #expect(measured.estimates().round == defaults.round)
@@ -36,20 +36,20 @@ struct MeasuredDurationsTests {
 
     @Test func `the recovery estimate uses only nodes that had evictions`() {
         let nodes = (1...6).map { node("w-\($0)", drain: 0, service: 1, recovery: Double($0 - 1)) }
-        #expect(MeasuredDurations(nodes).estimates().recovery == EstimatedDurationRange(low: 1, high: 5))
-        #expect(MeasuredDurations(Array(nodes.dropLast())).estimates().recovery == defaults.recovery)
+        #expect(PastRunDurations(nodes).estimates().recovery == EstimatedDurationRange(low: 1, high: 5))
+        #expect(PastRunDurations(Array(nodes.dropLast())).estimates().recovery == defaults.recovery)
     }
 
     @Test func `the slowest and the quickest tenth do not count`() {
         let nodes = (0...20).map { node("w-\($0)", drain: Double(10 + $0), service: Double(100 + $0)) }
-        let estimates = MeasuredDurations(nodes).estimates()
+        let estimates = PastRunDurations(nodes).estimates()
         #expect(estimates.maintenance == EstimatedDurationRange(low: 102, high: 118))
         #expect(estimates.round == EstimatedDurationRange(low: 12, high: 28))
     }
 
     @Test func `a node that was measured twice has a range of its own`() {
         let nodes = [("w-1", 300.0), ("w-1", 360), ("w-2", 90)].map { node($0.0, drain: 5, service: $0.1) }
-        let estimates = MeasuredDurations(nodes).estimates()
+        let estimates = PastRunDurations(nodes).estimates()
         #expect(estimates.maintenanceByNode == ["w-1": EstimatedDurationRange(low: 300, high: 360)])
         #expect(estimates.maintenance == defaults.maintenance)
     }
@@ -57,12 +57,12 @@ struct MeasuredDurationsTests {
     @Test func `the spread of a node's estimate comes from the measurements of all nodes`() {
         let nodes = ["w-1", "w-2", "w-3"].flatMap { name in [100, 200].map { node(name, drain: 5, service: $0) } }
         let range = EstimatedDurationRange(low: 150 * 0.5, high: 150 * 2)
-        #expect(MeasuredDurations(nodes).estimates().maintenanceByNode == ["w-1": range, "w-2": range, "w-3": range])
+        #expect(PastRunDurations(nodes).estimates().maintenanceByNode == ["w-1": range, "w-2": range, "w-3": range])
     }
 
     @Test func `a failed or unmaintained node gives no measurement`() {
         var nodes = [node("w-1", drain: 5, service: 300), node("w-2", drain: 5, service: 0)]
         nodes[0].state = .failed
-        #expect(MeasuredDurations(nodes).maintenanceCount == 0)
+        #expect(PastRunDurations(nodes).maintenanceCount == 0)
     }
 }

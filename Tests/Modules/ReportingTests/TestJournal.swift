@@ -145,7 +145,7 @@ extension PlanRequest {
 
 extension Plan {
     init(_ waves: [Wave], of request: PlanRequest = PlanRequest(purpose: .maintenance)) {
-        let (start, bounds) = (TestJournal.at(-60), MinimumPlanCost(waves: 1, rounds: 1, evictions: 0))
+        let (start, bounds) = (TestJournal.at(-60), PlanLowerBounds(waves: 1, rounds: 1, evictions: 0))
         self.init(
             request: request,
             policy: MaintenancePolicy(),

@@ -12,7 +12,7 @@ import Testing
         try FileManager.default.attributesOfItem(atPath: path)[.posixPermissions] as? Int
     }
 
-    private func partial(of file: UploadSourceFile) -> String { ".remote.\(file.sha256.prefix(12)).part" }
+    private func partial(of file: LocalFileToUpload) -> String { ".remote.\(file.sha256.prefix(12)).part" }
 
     @Test func `a file of any size arrives whole`() async throws {
         try await TestSSHServer.connected { server, connection in
@@ -136,7 +136,7 @@ import Testing
     @Test(arguments: [("/no/such/file", "No such file or directory"), ("/tmp", "Is a directory")])
     func `a local file that is missing or a folder is named`(path: String, reason: String) async {
         await #expect(throws: SSHError.fileUnreadable(path: path, reason: reason)) {
-            try await UploadSourceFile.open(path)
+            try await LocalFileToUpload.open(path)
         }
     }
 

@@ -88,9 +88,9 @@ extension TestSSHServer {
     }
 
     /// Writes a local file and opens it for an upload.
-    func file(_ content: Data, _ name: String = "local") async throws -> UploadSourceFile {
+    func file(_ content: Data, _ name: String = "local") async throws -> LocalFileToUpload {
         try content.write(to: folder.appending(path: name))
-        return try await UploadSourceFile.open(path(name))
+        return try await LocalFileToUpload.open(path(name))
     }
 
     func content(_ name: String) -> Data? { FileManager.default.contents(atPath: path(name)) }

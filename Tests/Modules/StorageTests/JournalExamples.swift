@@ -15,7 +15,7 @@ enum JournalExamples {
     static let database = WorkloadID(kind: "StatefulSet", namespace: "shop", name: "db")
     private static let failure =
         PlaybookStepResult(name: "kernel", outcome: .failed, attempts: 3, output: "\u{1B}[1m\"é\"", failure: "exit 1")
-    private static let steps = [NodeGroupSteps(nodes: ["w-1"], steps: ["kernel"])]
+    private static let steps = [StepNamesForNodes(nodes: ["w-1"], steps: ["kernel"])]
     private static let budget = BudgetID(namespace: "shop", name: "all")
 
     private static var unattendedSession: RunSession {

@@ -33,7 +33,7 @@ struct JournalFormatTests {
     }
 
     private static var session: RunSession {
-        let steps = [NodeGroupSteps(nodes: ["w-1"], steps: ["kernel"])]
+        let steps = [StepNamesForNodes(nodes: ["w-1"], steps: ["kernel"])]
         var session = RunSession(
             user: "ops",
             process: 7,
@@ -108,7 +108,7 @@ struct JournalFormatTests {
         .drifted(reason: "why"),
         .skipped(node: "w-1", reason: "why", code: .atVersion),
         .relocating(
-            RebalancePodMove(pod: pod, uid: "u", node: "w-1", workload: web, healthy: 3, onNode: 2),
+            PodMoveForRebalancing(pod: pod, uid: "u", node: "w-1", workload: web, healthy: 3, onNode: 2),
             NodeUtilizationRange(highest: 90, lowest: 10)
         ),
         .relocated(pod: pod, hasLeft: true),

@@ -9,7 +9,7 @@ import Synchronization
 package final class ComposeCluster: Sendable {
     let clients: [ComposeHostClient]
     let time: any WallClock
-    let balancer: (any LoadBalancer)?
+    let balancer: (any ComposeLoadBalancer)?
     private let addresses: [String: String]
     private let states: Mutex<[String: ComposeHostState]>
     let fence = LeaseWriteGuard()
@@ -26,7 +26,7 @@ package final class ComposeCluster: Sendable {
     package static func connect(
         by routes: [any DockerConnectionRoute],
         addresses: [String: String],
-        balancer: (any LoadBalancer)?,
+        balancer: (any ComposeLoadBalancer)?,
         time: some WallClock
     ) async throws -> ComposeCluster {
         let hosts = ComposeCluster(routes, addresses, balancer, time)
@@ -48,7 +48,7 @@ package final class ComposeCluster: Sendable {
     private init(
         _ routes: [any DockerConnectionRoute],
         _ addresses: [String: String],
-        _ balancer: (any LoadBalancer)?,
+        _ balancer: (any ComposeLoadBalancer)?,
         _ time: some WallClock
     ) {
         clients = routes.map { ComposeHostClient($0) }

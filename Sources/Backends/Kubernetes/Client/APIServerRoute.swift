@@ -19,7 +19,7 @@ package protocol APIConnection: Sendable {
     /// The server's URL and the user's credentials.
     var config: Kubeconfig { get }
     /// The address to connect to instead of the URL's host and port. The certificate must still match the URL.
-    var address: APIAddress? { get }
+    var address: APIServerHostAndPort? { get }
     /// The server's name in messages.
     var name: String { get }
 
@@ -31,7 +31,7 @@ package protocol APIConnection: Sendable {
     func close() async
 }
 
-package struct APIAddress: Hashable, Sendable {
+package struct APIServerHostAndPort: Hashable, Sendable {
     package var host: String
     package var port: Int
 
@@ -46,7 +46,7 @@ struct DirectAPIServerRoute: APIServerRoute, APIConnection {
     let config: Kubeconfig
 
     var name: String { Self.displayName(config.server) }
-    var address: APIAddress? { nil }
+    var address: APIServerHostAndPort? { nil }
 
     func open() async throws -> any APIConnection { self }
     func isOpen() async -> Bool { true }
@@ -74,8 +74,8 @@ extension Kubeconfig {
     }
 
     /// The host and port of the server's URL. Nil if the URL is invalid.
-    package var address: APIAddress? {
+    package var address: APIServerHostAndPort? {
         guard let url = URL(string: server), let host = url.host() else { return nil }
-        return APIAddress(host: host, port: url.port ?? (url.scheme == "http" ? 80 : 443))
+        return APIServerHostAndPort(host: host, port: url.port ?? (url.scheme == "http" ? 80 : 443))
     }
 }

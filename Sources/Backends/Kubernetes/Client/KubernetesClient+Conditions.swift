@@ -17,10 +17,10 @@ extension KubernetesClient {
         return (version.emulated ?? version.release).map { $0 >= Self.firstRelease } ?? false
     }
 
-    package func setConditions(_ signs: [MaintenanceCondition], on node: String) async throws {
+    package func setConditions(_ signs: [MaintenanceNodeCondition], on node: String) async throws {
         try await retryPolicy.run {
             guard let seen = try await self.conditions(of: node) else { return }
-            let changes = MaintenanceCondition.Kind.allCases.compactMap { kind in
+            let changes = MaintenanceNodeCondition.Kind.allCases.compactMap { kind in
                 seen.change(of: kind, to: signs.first { $0.kind == kind }?.text, at: self.time.now)
             }
             if changes.isEmpty { return }
@@ -43,14 +43,14 @@ extension KubernetesClient {
         }
     }
 
-    private func conditions(of node: String) async throws -> NodeLifecycleConditions? {
+    private func conditions(of node: String) async throws -> ParsedNodeConditions? {
         let request = APITransport.Request(path: "/api/v1/nodes/\(node)", purpose: "get nodes")
-        return try await getIfExists(request) { try NodeLifecycleConditions(json: &$0) }
+        return try await getIfExists(request) { try ParsedNodeConditions(json: &$0) }
     }
 }
 
 /// The maintenance conditions of a node.
-struct NodeLifecycleConditions {
+struct ParsedNodeConditions {
     private struct Condition {
         var isTrue: Bool
         var reason: String
@@ -89,7 +89,7 @@ struct NodeLifecycleConditions {
     /// is needed, or if another tool has set the condition.
     ///
     /// - Parameter text: the condition's message; nil to remove the condition.
-    func change(of kind: MaintenanceCondition.Kind, to text: String?, at now: Instant) -> String? {
+    func change(of kind: MaintenanceNodeCondition.Kind, to text: String?, at now: Instant) -> String? {
         let present = entries[kind.type]
         let isOurs = present?.reason.hasPrefix(Self.reasonPrefix) == true
         guard let text else { return isOurs ? "{\"type\":\"\(kind.type)\",\"$patch\":\"delete\"}" : nil }
@@ -105,7 +105,7 @@ struct NodeLifecycleConditions {
     }
 }
 
-extension MaintenanceCondition.Kind {
+extension MaintenanceNodeCondition.Kind {
     fileprivate var type: String {
         switch self {
         case .planned: "MaintenancePlanned"

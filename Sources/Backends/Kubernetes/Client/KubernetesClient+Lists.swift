@@ -159,7 +159,7 @@ extension KubernetesClient {
 }
 
 extension KubernetesClient: SnapshotSource {
-    package func portableSnapshot() async throws -> any PortableSnapshot {
+    package func portableSnapshot() async throws -> any ExportableClusterSnapshot {
         KubernetesSnapshot(try await collectAllKinds(keepsObjects: true).0)
     }
 }

@@ -6,13 +6,15 @@ extension KubernetesClient: ProbePodAPI {
     package func createProbePod(on node: String) async throws -> ProbePodCreationResult {
         do {
             return try await retryPolicy.run {
-                let image = ProbePod.image(among: try await self.imageNames(on: node))
-                let manifest = ProbePod.manifest(on: node, image: image)
-                for namespace in [ProbePod.namespaces.own, ProbePod.namespaces.fallback] {
-                    let pod = PodID(namespace: namespace, name: ProbePod.name(for: node))
+                let image = ProbePodManifest.image(among: try await self.imageNames(on: node))
+                let manifest = ProbePodManifest.manifest(on: node, image: image)
+                for namespace in [ProbePodManifest.namespaces.own, ProbePodManifest.namespaces.fallback] {
+                    let pod = PodID(namespace: namespace, name: ProbePodManifest.name(for: node))
                     if let outcome = try await self.create(pod, manifest) { return outcome }
                 }
-                return .refused(reason: "the namespace \(ProbePod.namespaces.own) is missing: apply docs/rbac.yaml")
+                return .refused(
+                    reason: "the namespace \(ProbePodManifest.namespaces.own) is missing: apply docs/rbac.yaml"
+                )
             }
         } catch let error as ClusterAPIError {
             if case .unreachable = error { throw error }

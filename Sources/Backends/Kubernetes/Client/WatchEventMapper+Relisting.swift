@@ -1,6 +1,6 @@
 import ClusterModel
 
-extension WatchEventMapper.KnownObjects {
+extension WatchEventMapper.WatchedObjectCache {
     mutating func changes(relisting type: KubernetesObjectType, _ listed: KubernetesObjectCollector) -> [ClusterChange]
     {
         switch type.kind {

@@ -8,7 +8,7 @@ final class WatchEventMapper: Sendable {
     /// A pod as it was parsed, without the fields that are derived from its controller.
     typealias ParsedPod = (pod: Pod, make: PodSpecAtCreation)
 
-    struct KnownObjects {
+    struct WatchedObjectCache {
         var owners: WorkloadControllerIndex
         /// The ReplicaSets of each Argo Rollout or similar custom controller. Evenkeel does not read the custom object
         /// itself. It computes the workload's state from these ReplicaSets.
@@ -30,7 +30,7 @@ final class WatchEventMapper: Sendable {
         var servers: [String: Version]
     }
 
-    private let known: Mutex<KnownObjects>
+    private let known: Mutex<WatchedObjectCache>
     private let emitLock = Mutex(())
     private let fence: LeaseWriteGuard?
 
@@ -41,13 +41,13 @@ final class WatchEventMapper: Sendable {
         self.fence = fence
         let owners = collector.ownersWithNodeFeatures
         known = Mutex(
-            KnownObjects(
+            WatchedObjectCache(
                 owners: owners,
                 partsOfRollouts: owners.replicaSetsByRollout,
                 storage: collector.storage,
                 devices: collector.devices,
                 images: collector.unpulledImages,
-                deviceCounts: DRADeviceCounter.devices(collector.devices),
+                deviceCounts: DRADeviceAccounting.devices(collector.devices),
                 nodesWithVolumeLimits: Set(collector.volumeLimits.keys),
                 leaders: collector.leaders,
                 pods: zip(collector.pods, collector.podOrigins).reduce(into: [:]) { pods, read in
@@ -100,7 +100,7 @@ extension ParsedKubernetesObject {
     }
 }
 
-extension WatchEventMapper.KnownObjects {
+extension WatchEventMapper.WatchedObjectCache {
     mutating func changes(by object: ParsedKubernetesObject, gone: Bool) -> [ClusterChange] {
         switch object {
         case .node(var node, let listed):
@@ -193,7 +193,7 @@ extension WatchEventMapper.KnownObjects {
     /// Counts the Dynamic Resource Allocation (DRA) devices again, and emits a change only if the counts differ.
     /// ResourceClaims change with every pod, but the counts rarely do.
     mutating func recountDevices() -> [ClusterChange] {
-        let counted = DRADeviceCounter.devices(devices)
+        let counted = DRADeviceAccounting.devices(devices)
         defer { self.deviceCounts = counted }
         return counted == self.deviceCounts ? [] : [.devices(counted)]
     }

@@ -15,7 +15,7 @@ final class JSONParseCache {
     var amounts = JSONValueCache<ResourceAmounts>()
     var tolerations = JSONValueCache<TolerationList>()
     var affinities = JSONValueCache<RequiredAffinity>()
-    var spreads = JSONValueCache<[UnresolvedSpreadConstraint]>()
+    var spreads = JSONValueCache<[RawTopologySpreadConstraint]>()
     /// The most recent heartbeat of any node.
     private(set) var lastReport: Instant?
     /// True if at least one node has a Ready condition.

@@ -17,7 +17,7 @@ extension KubernetesObjectCollector {
             budgets: all.budgets,
             volumes: all.storage.all,
             volumeLimits: all.volumeLimits.filter { !$0.value.isEmpty },
-            devices: DRADeviceCounter.devices(all.devices, requested: all.requestedResources),
+            devices: DRADeviceAccounting.devices(all.devices, requested: all.requestedResources),
             namespaces: all.namespaces,
             leaders: names.intersection(all.leaders.values),
             missingKinds: all.missingKinds,
@@ -40,7 +40,7 @@ extension KubernetesObjectCollector {
         cluster.quotas = all.sortedQuotas
         cluster.autoscalers = all.autoscalers
         cluster.dependents = all.dependents.filter { host, _ in cluster.nodes.contains { $0.names.contains(host) } }
-        cluster.serviceGroups = WorkloadGroupFinder.find(behind: all.services, in: cluster)
+        cluster.serviceGroups = SinglePodWorkloadGrouper.find(behind: all.services, in: cluster)
         OperatorManagedWorkloadGroups.join(in: &cluster)
         cluster.daemonSetsWithService = ServiceIndex(all.services).daemonSets(in: cluster)
         let open = all.externalServices

@@ -54,7 +54,7 @@ struct KubernetesObjectCollector: Sendable {
     var kinds: Set<String> = []
     var notes: Set<SnapshotWarning> = []
     /// Signs that the snapshot file is incomplete.
-    var gaps = SnapshotCompleteness()
+    var gaps = SignsOfIncompleteSnapshot()
     /// True if the input contains only some of the cluster's pods.
     var hasPartialPods = false
     var evidence = PreUpgradeClusterFacts()

@@ -7,7 +7,7 @@ struct FailClosedWebhook: Hashable, Sendable {
     var configuration = ""
     /// The webhook's Service. Nil if the webhook is called by URL.
     var service: PodID?
-    var scope = AdmissionWebhook.Scope()
+    var scope = AdmissionWebhook.InterceptedRequests()
     var hasConditions = false
     var namespaceSelector = LabelSelector()
     var objectSelector = LabelSelector()
@@ -50,8 +50,8 @@ struct FailClosedWebhook: Hashable, Sendable {
         return head.name.isEmpty ? nil : head.id
     }
 
-    private static func scope(_ cursor: inout JSONCursor) throws -> AdmissionWebhook.Scope {
-        var scope = AdmissionWebhook.Scope()
+    private static func scope(_ cursor: inout JSONCursor) throws -> AdmissionWebhook.InterceptedRequests {
+        var scope = AdmissionWebhook.InterceptedRequests()
         try cursor.array { cursor in
             // Evenkeel needs only the webhook rules for the core API group (`""`). A resource with the same name in
             // another group is a different kind.
@@ -84,7 +84,7 @@ struct FailClosedWebhook: Hashable, Sendable {
 }
 
 /// The selector of a Service, and how the Service is exposed.
-struct ServiceSelector {
+struct ServiceSelectorAndExposure {
     var id: PodID
     var labels: Labels = [:]
     /// True for a LoadBalancer or NodePort Service.

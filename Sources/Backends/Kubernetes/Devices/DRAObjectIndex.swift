@@ -2,10 +2,10 @@ import ClusterModel
 
 /// An object of Dynamic Resource Allocation.
 enum DRAObject {
-    case claim(DeviceClaim)
-    case template(DeviceClaim)
+    case claim(ResourceClaimOrTemplate)
+    case template(ResourceClaimOrTemplate)
     case deviceClass(DeviceClass)
-    case slice(DeviceSlice)
+    case slice(DRAResourceSlice)
     case taintRule(DeviceTaintRule)
 
     var name: String {
@@ -20,10 +20,10 @@ enum DRAObject {
 
 /// All Dynamic Resource Allocation objects of a cluster, and the ResourceClaims that each pod uses.
 struct DRAObjectIndex: Sendable {
-    private(set) var claims: [ClaimID: DeviceClaim] = [:]
-    private(set) var templates: [ClaimID: DeviceClaim] = [:]
+    private(set) var claims: [ClaimID: ResourceClaimOrTemplate] = [:]
+    private(set) var templates: [ClaimID: ResourceClaimOrTemplate] = [:]
     private(set) var classes: [String: DeviceClass] = [:]
-    private(set) var slices: [String: DeviceSlice] = [:]
+    private(set) var slices: [String: DRAResourceSlice] = [:]
     private(set) var taintRules: [String: DeviceTaintRule] = [:]
     /// For each unfinished pod that uses devices: its references to ResourceClaims.
     private(set) var users: [PodID: [ResourceClaimReference]] = [:]

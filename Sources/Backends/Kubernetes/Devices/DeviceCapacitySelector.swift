@@ -22,7 +22,7 @@ struct DeviceCapacitySelector: Hashable, Sendable {
     }
 
     /// True if the device meets the condition. A capacity name without a domain belongs to the driver's domain.
-    func isMet(by device: DeviceSlice.Device, of driver: String) -> Bool {
+    func isMet(by device: DRAResourceSlice.Device, of driver: String) -> Bool {
         let own = domain == driver ? device.capacities[name] : nil
         guard let size = device.capacities["\(domain)/\(name)"] ?? own else { return false }
         return switch comparison {

@@ -57,7 +57,7 @@ struct DeviceFilter: Hashable, Sendable {
     ///
     /// - Parameter example: a device that is already allocated to the request, if any. Used for selectors that Evenkeel
     ///   cannot evaluate.
-    init?(_ selectors: [String]?, example: (id: DeviceID, device: DeviceSlice.Device)?) {
+    init?(_ selectors: [String]?, example: (id: DeviceID, device: DRAResourceSlice.Device)?) {
         for part in (selectors ?? []).flatMap(Self.parts) {
             if let driver = Self.driver(in: part) {
                 self.driver = driver
@@ -73,7 +73,7 @@ struct DeviceFilter: Hashable, Sendable {
         attributes = mentionedAttributes(example.device.attributes)
     }
 
-    func accepts(_ device: DeviceSlice.Device, of driver: String) -> Bool {
+    func accepts(_ device: DRAResourceSlice.Device, of driver: String) -> Bool {
         if let own = self.driver, own != driver { return false }
         guard capacitySelectors.allSatisfy({ $0.isMet(by: device, of: driver) }) else { return false }
         return attributes.map { $0 == mentionedAttributes(device.attributes) } ?? true

@@ -99,7 +99,7 @@ package struct Kubeconfig: Sendable, Hashable {
     private static func parse(_ text: String, _ location: String) throws(KubeconfigError) -> KubeconfigFile {
         do {
             var file = try YAMLDecoder().decode(KubeconfigFile.self, from: text)
-            if let root = try Yams.compose(yaml: text) { file.pluginConfigs = ExecPluginConfigs.read(root) }
+            if let root = try Yams.compose(yaml: text) { file.pluginConfigs = PerClusterExecPluginConfigs.read(root) }
             return file
         } catch {
             throw KubeconfigError.invalid(location, why: KubeconfigError.summary(of: error))

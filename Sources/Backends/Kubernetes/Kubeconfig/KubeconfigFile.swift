@@ -4,7 +4,7 @@ struct KubeconfigFile: Decodable {
     var clusters: [NamedCluster]?
     var contexts: [NamedContext]?
     var users: [NamedUser]?
-    /// The kubeconfig extension for credential plugins, by cluster name; see ``ExecPluginConfigs``.
+    /// The kubeconfig extension for credential plugins, by cluster name; see ``PerClusterExecPluginConfigs``.
     var pluginConfigs: [String: String] = [:]
 
     enum CodingKeys: String, CodingKey {

@@ -127,7 +127,7 @@ extension ClusterOptions {
         options.usesSudo = settings.ssh.become == .sudo
         options.sudoPassword = try sudoPassword ?? SudoOptions.parse([]).password(orFrom: settings.ssh.sudoPasswordFile)
         return targets.map { target in
-            SSHTunnelAPIRoute(
+            APIServerRouteOverSSH(
                 target,
                 file: settings.kubernetes.kubeconfig,
                 context: context ?? settings.kubernetes.context,
@@ -138,7 +138,9 @@ extension ClusterOptions {
 }
 
 /// Reads snapshots in any format, so that they can be saved as one file.
-func portableSnapshot(of paths: [String]) throws -> any PortableSnapshot { try SnapshotReader.take(from: paths) }
+func portableSnapshot(of paths: [String]) throws -> any ExportableClusterSnapshot {
+    try SnapshotReader.take(from: paths)
+}
 
 extension Cluster {
     /// Reads snapshots in any format and merges them into one cluster.

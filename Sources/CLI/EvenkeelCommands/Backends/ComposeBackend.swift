@@ -30,14 +30,14 @@ extension ClusterOptions {
         return try await ComposeCluster.connect(
             by: hosts.map { DockerOverSSHRoute($0, options) },
             addresses: Dictionary(hosts.map { ($0.node, $0.ssh.host) }, uniquingKeysWith: { first, _ in first }),
-            balancer: settings.balancer.map { ShellCommandLoadBalancer($0, machines: balancers, shell: shell) },
+            balancer: settings.balancer.map { ShellControlledLoadBalancer($0, machines: balancers, shell: shell) },
             time: MonotonicWallClock()
         )
     }
 }
 
 /// Controls a load balancer through the shell commands in the settings.
-struct ShellCommandLoadBalancer: LoadBalancer {
+struct ShellControlledLoadBalancer: ComposeLoadBalancer {
     private let settings: LoadBalancerSettings
     private let machines: [NodeSSHTarget]
     private let shell: SSHNodeShell?

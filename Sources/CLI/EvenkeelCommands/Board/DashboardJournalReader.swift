@@ -24,7 +24,7 @@ actor DashboardJournalReader {
 
     private struct DisplayedRun {
         var history: RunHistory
-        var journalPosition = JournalPosition()
+        var journalPosition = JournalReaderPosition()
         var bars: NodeGanttBars
         var health: [RunHealthSample.WorkloadOrPDB: RunHealthSample] = [:]
         var log: [DashboardState.LogLine] = []
@@ -68,7 +68,7 @@ actor DashboardJournalReader {
     }
 
     private static func begin(_ record: RunMetadata) throws -> DisplayedRun {
-        let plan = try LoadedPlan(of: record).plan
+        let plan = try PlanWithFileText(of: record).plan
         return DisplayedRun(history: RunHistory(record, plan), bars: NodeGanttBars(of: plan))
     }
 

@@ -39,7 +39,7 @@ struct WorkOrderBundleCommand: AsyncParsableCommand {
             }
             let files = order.allFiles
             if files.isEmpty { Console.printNote("evenkeel: \(file): has no files, so you can also carry it as it is") }
-            let folder = try order.plan.map { try LoadedPlan(text: $0, named: file).plan.playbook?.uploadFolder }
+            let folder = try order.plan.map { try PlanWithFileText(text: $0, named: file).plan.playbook?.uploadFolder }
             let sources = files.map {
                 ($0, $0.path.hasPrefix("/") ? $0.path : "\(folder.flatMap(\.self) ?? ".")/\($0.path)")
             }

@@ -89,7 +89,7 @@ struct ClusterDiagnosis: Encodable {
         findings.append(Problem(check: check, severity: severity, subject: subject, message: message, fix: fix))
     }
 
-    mutating func add(_ missed: UpgradeCheckWithoutData) {
+    mutating func add(_ missed: SkippedUpgradeCheck) {
         add("not-looked-at", .warning, "", "\(missed.message)", "\(missed.fix)")
     }
 

@@ -24,7 +24,7 @@ extension CordonCommandResult {
                     createdAt: now,
                     waves: [],
                     findings: [],
-                    bounds: MinimumPlanCost(waves: 0, rounds: 0, evictions: 0)
+                    bounds: PlanLowerBounds(waves: 0, rounds: 0, evictions: 0)
                 )
                 let record = try RunMetadata(
                     drainOf: node.node,

@@ -114,7 +114,7 @@ struct DrainCommand: AsyncParsableCommand {
     /// Drains a node whose machine is powered off.
     private func drainPoweredOffNode(_ settings: Settings) async throws {
         let access = try SSHAccessResolver(settings, clusterOptions)
-        let drain = ManualDeadNodeDrain(of: node, off.proof, deletesNode: deleteNode, access)
+        let drain = ManualDrainOfDeadNode(of: node, off.proof, deletesNode: deleteNode, access)
         try await clusterOptions.withBackend(settings) { backend in
             if dryRun { return Console.printResult(try await drain.forecast(on: backend)) }
             let limit = options.timeout ?? settings.timeouts.drain

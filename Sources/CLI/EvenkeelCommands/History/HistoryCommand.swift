@@ -37,7 +37,7 @@ struct HistoryListCommand: AsyncParsableCommand {
         try await CommandErrorHandler.reporting {
             var histories: [RunHistory] = []
             for journal in try records.location.journals() { histories += try await RunHistory.all(in: journal) }
-            let list = RunList(histories)
+            let list = RecordedRunList(histories)
             switch output {
             case .json: Console.printResult(try Console.json(list.entries))
             case .text:

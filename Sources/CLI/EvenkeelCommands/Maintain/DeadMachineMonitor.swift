@@ -8,14 +8,15 @@ import Support
 struct DeadMachineMonitor {
     private let clusterOptions: ClusterOptions
     private let live: any ScheduledMaintenanceContext
-    private let tool: DefaultDeadMachineHandler
+    private let tool: DefaultDeadMachineOperations
 
     /// The minimum time between two checks for dead machines. A check happens only when the watch on the cluster
     /// delivers an event.
     private static let checkInterval = Duration.seconds(30)
 
-    init(_ clusterOptions: ClusterOptions, _ program: AgentCommandRunner, _ live: any ScheduledMaintenanceContext) {
-        (self.clusterOptions, self.live, tool) = (clusterOptions, live, DefaultDeadMachineHandler(program, live))
+    init(_ clusterOptions: ClusterOptions, _ program: EvenkeelSubprocessRunner, _ live: any ScheduledMaintenanceContext)
+    {
+        (self.clusterOptions, self.live, tool) = (clusterOptions, live, DefaultDeadMachineOperations(program, live))
     }
 
     /// Watches the cluster for dead machines, without end. If the settings are unreadable or the cluster is

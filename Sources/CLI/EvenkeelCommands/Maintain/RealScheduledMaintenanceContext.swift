@@ -60,14 +60,14 @@ final class RealScheduledMaintenanceContext: ScheduledMaintenanceContext {
 
     // MARK: The last run
 
-    func lastRun() async throws -> RunResumeData? {
+    func lastRun() async throws -> LastRunWithInputs? {
         let journal = try StateFolder.file(state: folder, cluster: cluster)
         let history = try await RunHistory.last(in: journal)
         let local = history.map {
-            RunResumeData(summary: $0.summary, playbook: $0.plan.playbook, plan: $0.record.plan, isLocal: true)
+            LastRunWithInputs(summary: $0.summary, playbook: $0.plan.playbook, plan: $0.record.plan, isLocal: true)
         }
         if history?.process != nil { return local }
-        guard AgentCommandRunner.isInCluster else { return try await lastRunOutsideCluster(local) }
+        guard EvenkeelSubprocessRunner.isInCluster else { return try await lastRunOutsideCluster(local) }
         return try await options.withBackend(lastSettings) { backend in
             guard let copy = try await Self.sharedRunState(in: backend) else { return local }
             let lock = try await backend.lock()
@@ -84,7 +84,7 @@ final class RealScheduledMaintenanceContext: ScheduledMaintenanceContext {
 
     /// Returns the last run that is recorded on this computer. The run is reported as finished if another computer has
     /// taken it over and ended it.
-    private func lastRunOutsideCluster(_ local: RunResumeData?) async throws -> RunResumeData? {
+    private func lastRunOutsideCluster(_ local: LastRunWithInputs?) async throws -> LastRunWithInputs? {
         guard var run = local, !run.summary.isOver else { return local }
         let copy = try await options.withBackend(lastSettings) { try await Self.sharedRunState(in: $0) }
         if copy?.endedRuns.contains(run.summary.id) == true { run.summary.state = .finished }
@@ -97,18 +97,18 @@ final class RealScheduledMaintenanceContext: ScheduledMaintenanceContext {
             guard let stored = try await backend.store?.loadRunState() else { return nil }
             do { return try SharedRunState(text: stored.text) } catch {
                 DebugLog.dropped(error)
-                throw ExecutionError.unreadableCopy
+                throw FatalRunError.unreadableCopy
             }
         } catch ClusterAPIError.denied {
             return nil
         }
     }
 
-    private static func run(of copy: SharedRunState, isActive: Bool) throws -> RunResumeData {
-        var history = RunHistory(copy.run, try LoadedPlan(of: copy.run).plan)
+    private static func run(of copy: SharedRunState, isActive: Bool) throws -> LastRunWithInputs {
+        var history = RunHistory(copy.run, try PlanWithFileText(of: copy.run).plan)
         history.add(copy.replayEvents)
         let summary = UnattendedRunSummary(id: copy.run.id, history.events, history.stateMachine, isRunning: isActive)
-        return RunResumeData(summary: summary, playbook: history.plan.playbook, plan: copy.run.plan, isLocal: false)
+        return LastRunWithInputs(summary: summary, playbook: history.plan.playbook, plan: copy.run.plan, isLocal: false)
     }
 
     // MARK: Records
@@ -117,7 +117,7 @@ final class RealScheduledMaintenanceContext: ScheduledMaintenanceContext {
         if let data = try UserInputFile.contents(of: "\(files.folder)/\(name)") {
             return String(decoding: data, as: UTF8.self)
         }
-        guard AgentCommandRunner.isInCluster else { return nil }
+        guard EvenkeelSubprocessRunner.isInCluster else { return nil }
         do {
             return try await options.withBackend(lastSettings) {
                 try await $0.maintenanceRecords?.maintenanceRecord(named: name)
@@ -134,7 +134,7 @@ final class RealScheduledMaintenanceContext: ScheduledMaintenanceContext {
             try files.write(text, to: "\(files.folder)/\(name)")
             state.withLock { $0.written[name] = text }
         }
-        guard AgentCommandRunner.isInCluster, state.withLock({ $0.stored[name] }) != text else { return }
+        guard EvenkeelSubprocessRunner.isInCluster, state.withLock({ $0.stored[name] }) != text else { return }
         do {
             try await options.withBackend(lastSettings) {
                 try await $0.maintenanceRecords?.storeMaintenanceRecord(text, named: name)

@@ -109,7 +109,7 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
             if let note = order.note { lines.append(note) }
             lines.append("From \(order.notBefore.map { "\($0)" } ?? "now") on, \(order.validityText)")
             if let text = order.plan {
-                let plan = try LoadedPlan(text: text, named: file).plan
+                let plan = try PlanWithFileText(text: text, named: file).plan
                 lines += Self.lines(plan)
             }
             if let standingOrder = order.standing {

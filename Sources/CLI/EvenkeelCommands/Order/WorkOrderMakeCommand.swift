@@ -210,7 +210,7 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
     /// Returns the files that the playbook uploads to the nodes. They are attached to the order (a signed instruction
     /// for a remote agent). A file that is missing on this computer is not attached, so the agent's computer must
     /// already have that file.
-    private func files(of source: LoadedPlan) throws -> [WorkOrderAttachment]? {
+    private func files(of source: PlanWithFileText) throws -> [WorkOrderAttachment]? {
         let carried = try PlaybookFilesToUpload(of: source.plan, in: source.plan.playbook?.uploadFolder ?? ".")
         let files = try carried.paths.compactMap { path -> WorkOrderAttachment? in
             let location = carried.localPath(of: path)
@@ -258,13 +258,13 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
         return plan
     }
 
-    private func planSource() throws -> LoadedPlan? {
+    private func planSource() throws -> PlanWithFileText? {
         guard action == .run else {
             if plan != nil { throw CommandError("--action \(action.rawValue): takes no plan", code: .usage) }
             return nil
         }
         let plan = try inputFile("plan.json")
-        let source = try LoadedPlan.read(plan)
+        let source = try PlanWithFileText.read(plan)
         if source.plan.playbook == nil {
             throw CommandError("\(plan): has no playbook: plan again with --playbook FILE")
         }

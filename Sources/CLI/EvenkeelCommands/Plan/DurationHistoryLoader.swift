@@ -28,8 +28,8 @@ struct DurationHistoryLoader: Sendable {
 
     /// Returns the durations that earlier runs have measured. If the journal cannot be read, the problem is reported
     /// and ignored, because a plan is valid without these durations.
-    func measured() async -> MeasuredDurations {
-        guard state != nil || cluster != nil else { return MeasuredDurations([]) }
+    func measured() async -> PastRunDurations {
+        guard state != nil || cluster != nil else { return PastRunDurations([]) }
         return await measured {
             let file = try StateFolder.file(state: state, cluster: cluster ?? ClusterIdentity(""))
             // If the user has named no state folder, a missing journal is not an error: there may have been no run yet.
@@ -39,13 +39,13 @@ struct DurationHistoryLoader: Sendable {
     }
 
     /// Returns the measured durations from an open journal.
-    func measured(in journal: () throws -> SQLiteJournal?) async -> MeasuredDurations {
+    func measured(in journal: () throws -> SQLiteJournal?) async -> PastRunDurations {
         do {
-            guard let journal = try journal() else { return MeasuredDurations([]) }
-            return MeasuredDurations(try await nodes(from: journal))
+            guard let journal = try journal() else { return PastRunDurations([]) }
+            return PastRunDurations(try await nodes(from: journal))
         } catch {
             Console.printNote("evenkeel: the time estimate ignores earlier runs: \(error)")
-            return MeasuredDurations([])
+            return PastRunDurations([])
         }
     }
 

@@ -28,7 +28,7 @@ struct PlanOutputOptions: ParsableArguments {
     /// Prints the plan in the output format that the user has chosen.
     ///
     /// - Parameter assumptions: a text that explains what the plan's time estimate is based on, if that is known.
-    func show(_ document: PlanDocument, _ next: NextCommandHint, assumptions: String? = nil) throws {
+    func show(_ document: PlanFileContent, _ next: NextCommandHint, assumptions: String? = nil) throws {
         let file = if case .run(let file, _) = next { file } else { nil as String? }
         switch output {
         case .json: return Console.printResult(try Console.json(document))

@@ -27,13 +27,13 @@ struct PlanShowCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let source = try LoadedPlan.read(file)
+            let source = try PlanWithFileText.read(file)
             // A plan file also has notes for the user. If the notes cannot be decoded, ignore them, because the plan is
             // valid without them.
             let notes =
                 tryOrLog { try JSONDecoder().decode(PlanNotes.self, from: Data(source.text.utf8)) } ?? PlanNotes()
             let next = NextCommandHint.run(file: file, options: notes.runOptions ?? [])
-            try detail.show(PlanDocument(plan: source.plan, notes: notes), next)
+            try detail.show(PlanFileContent(plan: source.plan, notes: notes), next)
             guard scripts, detail.output == .text else { return }
             let lines =
                 source.plan.playbook.map { PlaybookListing($0).lines } ?? [

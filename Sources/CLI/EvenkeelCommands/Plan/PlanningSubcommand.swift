@@ -78,7 +78,7 @@ extension PlanningSubcommand {
         }
         let measured = await DurationHistoryLoader(state: options.state, cluster: name, playbook: chosen?.attached)
             .measured()
-        var maker = PlanMaker(on: cluster, settings, chosen, measured)
+        var maker = VerifiedPlanBuilder(on: cluster, settings, chosen, measured)
         maker.machineFindings = needed.unknown
         if options.ssh {
             let access = try SSHAccessResolver(settings, clusterOptions)
@@ -115,7 +115,7 @@ extension PlanningSubcommand {
         clusterOptions.arguments + sudo.arguments + (options.state.map { ["--state-dir", $0] } ?? [])
     }
 
-    private func show(_ document: PlanDocument, on cluster: Cluster, _ measured: MeasuredDurations) throws {
+    private func show(_ document: PlanFileContent, on cluster: Cluster, _ measured: PastRunDurations) throws {
         if let save = options.save { try document.write(to: save) }
         if let explain = options.explain, let explanation = PlanExplainer(document.plan, on: cluster).explain(explain) {
             switch detail.output {

@@ -53,7 +53,7 @@ struct TrialUpgrade {
 /// Creates the plan that either confirms a trial upgrade or rolls it back. In a trial upgrade (`--trial`), the control
 /// plane has the new version but still emulates the old one. The new plan uses the live cluster, and the same playbook
 /// and policy as the trial upgrade.
-struct TrialConfirmOrRollbackPlanner {
+struct TrialUpgradeCompletionPlanner {
     private let kind: TrialPhase.Kind
 
     /// Creates the planner for the end of a trial upgrade (a control-plane upgrade that can still be rolled back).
@@ -74,7 +74,7 @@ struct TrialConfirmOrRollbackPlanner {
         _ settings: Settings,
         waivers: [Waiver],
         state: String?
-    ) async throws -> LoadedPlan {
+    ) async throws -> PlanWithFileText {
         let name = await ClusterIdentity(of: backend, settings)
         let file = try StateFolder.file(state: state, cluster: name)
         try StateFolder.require(file)
@@ -89,7 +89,7 @@ struct TrialConfirmOrRollbackPlanner {
         var old = history.plan
         old.policy.waivers += waivers.filter { !history.plan.policy.waivers.contains($0) }
         let plan = try plan(after: trial, old, on: cluster)
-        return try LoadedPlan(text: plan.text(), named: "the plan for \(option)")
+        return try PlanWithFileText(text: plan.text(), named: "the plan for \(option)")
     }
 
     /// Returns the most recent run, which should be a trial upgrade (a control-plane upgrade that can still be rolled

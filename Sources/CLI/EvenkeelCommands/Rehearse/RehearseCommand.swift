@@ -93,7 +93,7 @@ struct RehearseCommand: AsyncParsableCommand {
             if night != nil, output == .html {
                 throw CommandError("--output html shows all runs: remove --show-run", code: .usage)
             }
-            let plan = try LoadedPlan.read(self.plan).plan
+            let plan = try PlanWithFileText.read(self.plan).plan
             if plan.waves.isEmpty {
                 throw CommandError("\(self.plan): has no node in it: there is nothing to simulate")
             }

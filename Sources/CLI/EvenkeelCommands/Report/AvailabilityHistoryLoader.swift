@@ -67,7 +67,7 @@ struct AvailabilityHistoryLoader: Sendable {
         )
         var history = AvailabilityHistory(cluster: name, watch: watch, probes: probes, runs: entries, now: now)
         if let journal {
-            let rest = ReportBoundaryOutageLoader(journal: journal, file: file, window: time, now: now)
+            let rest = OutageStartAndEndFinder(journal: journal, file: file, window: time, now: now)
             if try await rest.add(to: &entries, &watch, of: history.crossingOutages(of: time)) {
                 history = AvailabilityHistory(cluster: name, watch: watch, probes: probes, runs: entries, now: now)
             }

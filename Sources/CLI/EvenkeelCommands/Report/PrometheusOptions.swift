@@ -35,7 +35,7 @@ struct PrometheusOptions: ParsableArguments {
                 throw CommandError("--query \(text): write it as NAMESPACE/NAME=QUERY", code: .usage)
             }
             series.commandLineProbes.append(
-                ProbeSettings(
+                AvailabilityProbeSettings(
                     workload: parts[0],
                     name: parts[1],
                     target: .prometheus(query: parts[1], server: prometheus, atLeast: 1),

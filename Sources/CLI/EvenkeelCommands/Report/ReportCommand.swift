@@ -29,7 +29,7 @@ struct ReportCommand: AsyncParsableCommand {
             """
     )
 
-    @OptionGroup var source: ReportJournalAndSettingsOptions
+    @OptionGroup var source: ReportInputOptions
 
     @Option(name: .customLong("run"), help: "The run; by default the last one.")
     var runID: String?

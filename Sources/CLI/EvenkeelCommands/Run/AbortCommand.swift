@@ -37,7 +37,7 @@ struct AbortCommand: RunLifecycleCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let rules = try RunExecutionOptions.parse(maintenance.map { ["--maintenance=\($0)"] } ?? [])
-            try await launch(fromCluster ? .abortFromCluster(RunTakeoverApproval(digest: nil)) : .abort, rules)
+            try await launch(fromCluster ? .abortFromCluster(PlaybookApprovalForTakeover(digest: nil)) : .abort, rules)
         }
     }
 }

@@ -11,7 +11,7 @@ import Support
 
 /// A run with all its inputs resolved, before anything is changed.
 struct PreparedRun {
-    let choice: SelectedRun
+    let choice: RunToExecute
     let playbook: Playbook
     let machines: SSHAccessForPlan
     let spec: RunSpec
@@ -30,7 +30,7 @@ struct PreparedRun {
 
     var run: RunMetadata { choice.record }
 
-    init(_ choice: SelectedRun, at context: RunContext, _ launch: RunLauncher) async throws {
+    init(_ choice: RunToExecute, at context: RunContext, _ launch: RunLauncher) async throws {
         let plan = choice.plan
         // A rollback ignores the gates (health checks from the settings that must pass before a run continues). Such a
         // check may fail because of the faulty new version, and must not block the removal of that version.
@@ -84,7 +84,7 @@ struct PreparedRun {
     /// Evenkeel release, the windows are read from a file next to the journal.
     private static func rules(
         of launch: RunLauncher,
-        for choice: SelectedRun,
+        for choice: RunToExecute,
         at context: RunContext
     ) async throws -> RunExecutionSettings {
         if choice.isNew { return launch.rules }

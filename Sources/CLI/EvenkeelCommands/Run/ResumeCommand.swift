@@ -55,7 +55,7 @@ struct ResumeCommand: RunLifecycleCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let takeOver = RunLaunchMode.takeOver(RunTakeoverApproval(digest: playbookDigest))
+            let takeOver = RunLaunchMode.takeOver(PlaybookApprovalForTakeover(digest: playbookDigest))
             try await launch(fromCluster ? takeOver : .resume, rules, off: off, serving: serving)
         }
     }

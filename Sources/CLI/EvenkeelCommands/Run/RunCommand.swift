@@ -58,12 +58,12 @@ struct RunCommand: RunLifecycleCommand {
         }
     }
 
-    private func source() async throws -> LoadedPlan {
-        if let plan { return try LoadedPlan.readForRun(plan) }
+    private func source() async throws -> PlanWithFileText {
+        if let plan { return try PlanWithFileText.readForRun(plan) }
         let settings = try clusterOptions.settings()
         try clusterOptions.requireEffect(of: systemOptions, settings)
         return try await clusterOptions.withBackend(settings) { backend in
-            try await TrialConfirmOrRollbackPlanner(kind: finishUpgrade ? .confirm : .back).plan(
+            try await TrialUpgradeCompletionPlanner(kind: finishUpgrade ? .confirm : .back).plan(
                 on: backend,
                 settings,
                 waivers: try MaintenancePolicy(settings.policy, file: clusterOptions.file).waivers,

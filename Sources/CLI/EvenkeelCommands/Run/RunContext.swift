@@ -43,7 +43,11 @@ struct RunContext {
 
     /// Checks that the plan was made for this cluster, by comparing the node UIDs. Different UIDs are accepted if a run
     /// of the plan has already started. That run's playbook may have reinstalled nodes, which changes their UIDs.
-    private static func requireOwnNodes(_ source: LoadedPlan, in cluster: Cluster, record file: String) async throws {
+    private static func requireOwnNodes(
+        _ source: PlanWithFileText,
+        in cluster: Cluster,
+        record file: String
+    ) async throws {
         do { try source.plan.requireOwnNodes(in: cluster) } catch {
             let last = await tryOrLog { try await SQLiteJournal.openForReading(path: file).lastRun() }
             if last?.plan != source.text { throw error }
@@ -51,7 +55,7 @@ struct RunContext {
     }
 
     /// Selects the run that the command acts on. Call this only while holding the journal's lock.
-    func choose(_ action: RunLaunchMode) async throws -> SelectedRun {
+    func choose(_ action: RunLaunchMode) async throws -> RunToExecute {
         let note: (String) -> Void = { Console.printNote("evenkeel: \($0)") }
         try await RunTakeover.releaseLeftoverLease(in: journal, of: backend, holder: holder)
         if let approval = action.approval {
@@ -66,9 +70,9 @@ struct RunContext {
         if let store = backend.store, try await RunTakeover.hasEnded(last, from: store, in: journal, note: note) {
             last?.hasEndedElsewhere = true
         }
-        guard case .execute(let source) = action else { return try SelectedRun(resuming: last, note: note) }
+        guard case .execute(let source) = action else { return try RunToExecute(resuming: last, note: note) }
         let commands = SuggestedCommands(location: location, journal: journal.file)
-        let choice = try SelectedRun(
+        let choice = try RunToExecute(
             executing: source,
             after: last,
             commands: (commands.resume, commands.abort),

@@ -3,20 +3,20 @@ import Execution
 /// Selects which run a command acts on, and whether it executes or aborts that run.
 enum RunLaunchMode: Sendable {
     /// Execute this plan, as a new run or by resuming its earlier run.
-    case execute(LoadedPlan)
+    case execute(PlanWithFileText)
     /// Resume the last run.
     case resume
     /// Take over a run that was started on another computer, using the copy of the run's state that is stored in the
     /// cluster.
-    case takeOver(RunTakeoverApproval)
+    case takeOver(PlaybookApprovalForTakeover)
     /// Abort the last run.
     case abort
     /// Abort a run using the copy of its state that is stored in the cluster, instead of a local journal.
-    case abortFromCluster(RunTakeoverApproval)
+    case abortFromCluster(PlaybookApprovalForTakeover)
 
     /// The user's permission to execute the playbook, if the run is loaded from its copy in the cluster and not from a
     /// local journal. Nil for all other actions.
-    var approval: RunTakeoverApproval? {
+    var approval: PlaybookApprovalForTakeover? {
         switch self {
         case .takeOver(let approval), .abortFromCluster(let approval): approval
         case .execute, .resume, .abort: nil

@@ -11,11 +11,11 @@ import Support
 
 /// Prints the result of a run that has ended or halted.
 struct RunResultPrinter {
-    private let choice: SelectedRun
+    private let choice: RunToExecute
     private let context: RunContext
     private let launch: RunLauncher
 
-    init(_ choice: SelectedRun, _ context: RunContext, _ launch: RunLauncher) {
+    init(_ choice: RunToExecute, _ context: RunContext, _ launch: RunLauncher) {
         (self.choice, self.context, self.launch) = (choice, context, launch)
     }
 

@@ -34,8 +34,8 @@ struct UnattendedCommandOptions: ParsableArguments {
         on cluster: ClusterIdentity,
         at clusterOptions: ClusterOptions,
         arguments: [String] = []
-    ) throws -> AgentCommandRunner {
-        AgentCommandRunner(
+    ) throws -> EvenkeelSubprocessRunner {
+        EvenkeelSubprocessRunner(
             clusterOptions: clusterOptions.arguments,
             config: clusterOptions.config,
             stateFolder: try stateFolder(on: cluster),

@@ -86,7 +86,7 @@ struct SnapshotCommand: AsyncParsableCommand {
 
 extension SnapshotInputOptions {
     /// Takes a snapshot from the files or the live cluster that these options name, ready to be saved.
-    func take(_ settings: Settings, at clusterOptions: ClusterOptions) async throws -> any PortableSnapshot {
+    func take(_ settings: Settings, at clusterOptions: ClusterOptions) async throws -> any ExportableClusterSnapshot {
         if !cluster.isEmpty { return try portableSnapshot(of: cluster) }
         return try await clusterOptions.withBackend(settings) { backend in
             guard let source = backend.snapshots else {

@@ -41,7 +41,7 @@ struct RunHistory: Sendable {
     ///
     /// - Parameter isLast: true for the last run of the journal. Only that run can be active.
     static func read(_ record: RunMetadata, from journal: SQLiteJournal, isLast: Bool) async throws -> RunHistory {
-        var history = RunHistory(record, try LoadedPlan(of: record).plan)
+        var history = RunHistory(record, try PlanWithFileText(of: record).plan)
         history.add(try await journal.events(of: record.id))
         history.loadStatus(for: isLast ? RunLock.process(journal: journal.file) : nil, beside: journal.file)
         return history
@@ -124,7 +124,7 @@ struct RunHistory: Sendable {
     var nodeStatusText: NodeStatusText { NodeStatusText(stateMachine, reason: reason, isRunning: process != nil) }
 
     /// SHA-256 of the plan.
-    var planDigest: String { LoadedPlan.digest(of: record.plan) }
+    var planDigest: String { PlanWithFileText.digest(of: record.plan) }
 
     /// One entry for each process that started or resumed the run, with the time, in chronological order.
     var sessions: [(hand: RunSession, at: Instant)] {

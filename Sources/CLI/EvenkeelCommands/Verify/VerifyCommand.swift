@@ -53,11 +53,11 @@ struct VerifyCommand: AsyncParsableCommand {
     }
 
     /// Reads the plan. With `--names`, restores the real names in a plan that was made from an anonymous snapshot.
-    private func source() throws -> LoadedPlan {
+    private func source() throws -> PlanWithFileText {
         guard let names else {
-            return snapshot.cluster.isEmpty ? try LoadedPlan.readForRun(plan) : try LoadedPlan.read(plan)
+            return snapshot.cluster.isEmpty ? try PlanWithFileText.readForRun(plan) : try PlanWithFileText.read(plan)
         }
-        let source = try LoadedPlan.read(plan).restored(withNamesIn: names)
+        let source = try PlanWithFileText.read(plan).restored(withNamesIn: names)
         if let save { try UserOutputFile(save).write(Data(source.text.utf8)) }
         return source
     }

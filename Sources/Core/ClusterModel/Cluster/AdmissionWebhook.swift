@@ -2,20 +2,20 @@
 /// it matches.
 package struct AdmissionWebhook: Hashable, Sendable {
     /// The kinds of requests that the webhook intercepts, as far as they affect a drain.
-    package struct Scope: OptionSet, Hashable, Sendable {
+    package struct InterceptedRequests: OptionSet, Hashable, Sendable {
         package let rawValue: Int
         package init(rawValue: Int) { self.rawValue = rawValue }
 
         /// The webhook intercepts the creation of every pod.
-        package static let pods = Scope(rawValue: 1)
+        package static let pods = InterceptedRequests(rawValue: 1)
         /// The webhook intercepts the creation of some pods only, for example in some namespaces.
-        package static let somePods = Scope(rawValue: 2)
+        package static let somePods = InterceptedRequests(rawValue: 2)
         /// The webhook intercepts node updates. While the webhook is down, no node can be cordoned or uncordoned.
-        package static let nodes = Scope(rawValue: 4)
+        package static let nodes = InterceptedRequests(rawValue: 4)
         /// The webhook intercepts the binding of a pod to a node by the scheduler.
-        package static let bindings = Scope(rawValue: 8)
+        package static let bindings = InterceptedRequests(rawValue: 8)
         /// The webhook intercepts pod evictions.
-        package static let evictions = Scope(rawValue: 16)
+        package static let evictions = InterceptedRequests(rawValue: 16)
     }
 
     package var name: String
@@ -24,7 +24,7 @@ package struct AdmissionWebhook: Hashable, Sendable {
     package var service: PodID
     /// The pod selector of the webhook's Service. Nil if the Service does not exist.
     package var selector: Labels?
-    package var scope: Scope
+    package var scope: InterceptedRequests
     /// True if the webhook has `matchConditions`. Evenkeel cannot evaluate these expressions.
     package var hasConditions: Bool
     /// Selects the namespaces to which the webhook applies. An empty selector matches all, as for `objectSelector`.
@@ -36,7 +36,7 @@ package struct AdmissionWebhook: Hashable, Sendable {
         configuration: String,
         service: PodID,
         selector: Labels?,
-        scope: Scope,
+        scope: InterceptedRequests,
         hasConditions: Bool = false,
         namespaceSelector: LabelSelector = LabelSelector(),
         objectSelector: LabelSelector = LabelSelector()

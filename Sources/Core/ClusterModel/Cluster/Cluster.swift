@@ -74,7 +74,7 @@ package struct Cluster: Hashable, Sendable {
     package var anonymizedAt: Instant?
     /// The value of `allNodeBoundServices` in the full cluster. Set only in a reduced copy of the cluster, which lacks
     /// the pods that are needed to compute the value.
-    var cachedNodeBoundServices: [NonEvictedService]?
+    var cachedNodeBoundServices: [NonEvictedWorkload]?
     /// The value of `exceededQuotas` in the full cluster. Set only in a reduced copy of the cluster, which lacks the
     /// pods that are needed to compute the value.
     var cachedExceededQuotas: [String: [QuotaUsage]]?

@@ -4,7 +4,7 @@
 /// own nodes. So all available evidence is combined.
 package struct ControlPlane: Hashable, Sendable {
     /// The health of an API server or etcd member, judged by its pod.
-    package enum Health: Hashable, Sendable {
+    package enum ComponentHealth: Hashable, Sendable {
         /// The component's pod is Ready, or the cluster has no visible pods for this component at all.
         case healthy
         case notReady(PodID)
@@ -15,15 +15,15 @@ package struct ControlPlane: Hashable, Sendable {
     }
 
     /// The health of each API server, by node.
-    package private(set) var servers: [String: Health] = [:]
+    package private(set) var servers: [String: ComponentHealth] = [:]
     /// The members of etcd, or of another datastore, by node.
-    package private(set) var members: [String: Health] = [:]
+    package private(set) var members: [String: ComponentHealth] = [:]
     /// The number of voting members of the cluster's datastore. dqlite (MicroK8s) has at most three voters, and
     /// promotes another member if a voter is down.
     package private(set) var voters = 0
     /// The members of a separate etcd for events, by node. If this etcd loses its quorum, the API servers are not
     /// ready.
-    package private(set) var eventMembers: [String: Health] = [:]
+    package private(set) var eventMembers: [String: ComponentHealth] = [:]
 
     /// Whether the node runs an API server or a datastore member.
     package func contains(_ node: String) -> Bool { servers[node] != nil || members[node] != nil }
@@ -62,7 +62,7 @@ extension ControlPlane {
         }
     }
 
-    private static func health(of nodes: Set<String>, _ pods: [String: Health]) -> [String: Health] {
+    private static func health(of nodes: Set<String>, _ pods: [String: ComponentHealth]) -> [String: ComponentHealth] {
         Dictionary(uniqueKeysWithValues: nodes.map { ($0, pods[$0] ?? (pods.isEmpty ? .healthy : .missing)) })
     }
 }
@@ -93,18 +93,18 @@ extension Node {
 
 /// The pods of API servers and of etcd, by node.
 private struct ControlPlanePods {
-    var servers: [String: ControlPlane.Health] = [:]
-    var members: [String: ControlPlane.Health] = [:]
-    var eventMembers: [String: ControlPlane.Health] = [:]
+    var servers: [String: ControlPlane.ComponentHealth] = [:]
+    var members: [String: ControlPlane.ComponentHealth] = [:]
+    var eventMembers: [String: ControlPlane.ComponentHealth] = [:]
     /// etcd pods outside of the system namespaces. They count as the cluster's etcd only if no other members are found.
-    var nonSystemMembers: [String: ControlPlane.Health] = [:]
+    var nonSystemMembers: [String: ControlPlane.ComponentHealth] = [:]
 
     init(of cluster: Cluster) {
         for index in cluster.podIndices(whereTemplate: \.mayRunControlPlane) {
             let pod = cluster.pods[index]
             guard let node = pod.node, pod.isMirror || !pod.isFinished else { continue }
             let components = pod.controlPlaneComponents
-            let health = pod.isHealthy ? ControlPlane.Health.healthy : .notReady(pod.id)
+            let health = pod.isHealthy ? ControlPlane.ComponentHealth.healthy : .notReady(pod.id)
             if components.contains(.apiServer) { Self.record(health, on: node, in: &servers) }
             if components.contains(.eventsEtcdMember), ControlPlane.isSystemNamespace(pod.id.namespace) {
                 Self.record(health, on: node, in: &eventMembers)
@@ -123,7 +123,7 @@ private struct ControlPlanePods {
     /// If the system namespaces have no etcd pods, etcd pods in other namespaces are used instead. They are used only
     /// if they run on a majority of `nodes`. With fewer pods, the cluster's etcd would have no quorum, and the API
     /// would not answer. So those pods must belong to another etcd.
-    func etcdHealth(on nodes: Set<String>) -> [String: ControlPlane.Health] {
+    func etcdHealth(on nodes: Set<String>) -> [String: ControlPlane.ComponentHealth] {
         if !members.isEmpty { return members }
         let strays = nonSystemMembers.filter { nodes.contains($0.key) }
         return strays.count * 2 > nodes.count ? strays : [:]
@@ -132,9 +132,9 @@ private struct ControlPlanePods {
     /// Records the health of a control-plane pod. If a node has a healthy and an unhealthy pod of the same component,
     /// the component counts as unhealthy.
     private static func record(
-        _ health: ControlPlane.Health,
+        _ health: ControlPlane.ComponentHealth,
         on node: String,
-        in nodes: inout [String: ControlPlane.Health]
+        in nodes: inout [String: ControlPlane.ComponentHealth]
     ) {
         if nodes[node] == nil || health != .healthy { nodes[node] = health }
     }

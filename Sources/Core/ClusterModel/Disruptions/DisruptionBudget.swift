@@ -60,7 +60,7 @@ package struct DisruptionBudget: Hashable, Sendable {
     }
 
     /// The PDB's `unhealthyPodEvictionPolicy`, for pods that are running but not Ready.
-    package enum UnhealthyPodEviction: String, Hashable, Sendable {
+    package enum UnhealthyPodEvictionPolicy: String, Hashable, Sendable {
         /// Unhealthy pods may be evicted only while the PDB is satisfied.
         case ifHealthyBudget = "IfHealthyBudget"
         /// Unhealthy pods may always be evicted.
@@ -142,7 +142,7 @@ package struct DisruptionBudget: Hashable, Sendable {
     /// namespace.
     package var selector: LabelSelector?
     package var rule: Rule
-    package var unhealthyPodEviction: UnhealthyPodEviction
+    package var unhealthyPodEviction: UnhealthyPodEvictionPolicy
     package var status: Status?
     package var managingOperator: ManagingOperator?
     /// The controller that owns the PDB and reverts changes to it.
@@ -152,7 +152,7 @@ package struct DisruptionBudget: Hashable, Sendable {
         id: BudgetID,
         selector: LabelSelector?,
         rule: Rule,
-        unhealthyPodEviction: UnhealthyPodEviction = .ifHealthyBudget,
+        unhealthyPodEviction: UnhealthyPodEvictionPolicy = .ifHealthyBudget,
         status: Status? = nil,
         managingOperator: ManagingOperator? = nil
     ) {

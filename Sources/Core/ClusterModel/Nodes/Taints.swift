@@ -32,12 +32,12 @@ package struct Toleration: Hashable, Sendable {
     /// Nil tolerates every effect.
     package var effect: Taint.Effect?
     /// If set, the taint's value must be a number that is smaller or larger than `value`.
-    package var comparison: Comparison?
+    package var comparison: NumericOperator?
     /// False if the toleration has `tolerationSeconds`, after which the pod is evicted.
     package var isPermanent: Bool
 
     /// The numeric operator that compares the taint's value with the toleration's value.
-    package enum Comparison: String, Hashable, Sendable {
+    package enum NumericOperator: String, Hashable, Sendable {
         case less = "Lt"
         case greater = "Gt"
     }
@@ -47,7 +47,7 @@ package struct Toleration: Hashable, Sendable {
         exists: Bool,
         value: String = "",
         effect: Taint.Effect? = nil,
-        comparison: Comparison? = nil,
+        comparison: NumericOperator? = nil,
         isPermanent: Bool = true
     ) {
         self.key = key

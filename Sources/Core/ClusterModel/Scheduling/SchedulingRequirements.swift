@@ -12,7 +12,7 @@ package struct SchedulingRequirements: Hashable, Sendable {
     /// Labels that the node must have for a topology spread, whatever their values.
     package var topologyKeys: [String]
     package var features: [String]
-    package var images = ImageNodeRequirements()
+    package var images = ContainerImageRequirements()
     /// The node affinity and the zone labels of the pod's volumes. All other details of the volumes, such as their
     /// names, are removed. Volumes that every node can reach are omitted.
     package var volumes: [Volume] = []
@@ -25,7 +25,7 @@ package struct SchedulingRequirements: Hashable, Sendable {
         features = pod.features
     }
 
-    package init(of pod: Pod, images: ImageNodeRequirements, volumes: [Volume]) {
+    package init(of pod: Pod, images: ContainerImageRequirements, volumes: [Volume]) {
         self.init(of: pod)
         self.images = images
         self.volumes = volumes.compactMap(\.nodeConstraints)
@@ -75,7 +75,7 @@ package enum PodNodeMismatch: Hashable, Sendable {
     /// The pod needs a feature that the node's kubelet does not declare.
     case features
     /// The scheduler would accept the node, but the pod's images would not start on it.
-    case images(ImageNodeRequirements)
+    case images(ContainerImageRequirements)
     /// The node cannot reach one of the pod's volumes.
     case volume
 }

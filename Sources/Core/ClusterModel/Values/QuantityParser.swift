@@ -15,14 +15,14 @@ package enum QuantityParser {
         var bytes = Array(text.utf8)[...]
         let sign = bytes.first
         if sign == UInt8(ascii: "-") || sign == UInt8(ascii: "+") { bytes = bytes.dropFirst() }
-        guard let number = QuantityNumber(&bytes), let unit = QuantitySuffix(bytes) else { return nil }
+        guard let number = QuantityNumericPart(&bytes), let unit = QuantitySuffix(bytes) else { return nil }
         let size = number.times(unit, ten: 3 * thousands)
         return sign == UInt8(ascii: "-") ? -size : size
     }
 }
 
 /// The number part of a quantity: up to 19 significant digits, times a power of ten.
-private struct QuantityNumber {
+private struct QuantityNumericPart {
     private var digits: UInt64 = 0
     private var exponent = 0
     /// True if the number had too many digits, and a nonzero digit was dropped.

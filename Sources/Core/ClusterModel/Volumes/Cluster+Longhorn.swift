@@ -11,7 +11,7 @@ extension Cluster {
     /// schedulable node. So if all replicas of a volume are on cordoned nodes, the drains of these nodes never end.
     /// Evenkeel does not know which nodes share a volume. To be safe, it drains at most two nodes at once if volumes
     /// have three replicas, and so on.
-    var longhorn: NonEvictedService? {
+    var longhorn: NonEvictedWorkload? {
         let managers = podIndices(whereTemplate: { $0.owner?.kind == "InstanceManager" }).filter {
             !pods[$0].isFinished
         }
@@ -23,7 +23,7 @@ extension Cluster {
         // Find the lowest replica count among the volumes, which limits how many nodes are drained at once. Ignore
         // volumes with one replica, because no limit can keep such a volume available while its node is down.
         let replicas = volumes.values.compactMap(\.replicas).filter { $0 > 1 }.min() ?? 2
-        return NonEvictedService(
+        return NonEvictedWorkload(
             name: "Longhorn's storage",
             nodes: Set(names),
             maxUnavailable: max(1, min(replicas, names.count) - 1),

@@ -1,5 +1,5 @@
 /// A service whose pods a drain does not evict, such as a DaemonSet. Each pod is down while its node is down.
-package struct NonEvictedService: Hashable, Sendable {
+package struct NonEvictedWorkload: Hashable, Sendable {
     /// The display name: for example `DaemonSet ingress/nginx`, the common name of a set of static pods, or `Longhorn's
     /// storage`.
     package var name: String
@@ -20,11 +20,11 @@ extension Cluster {
     /// Node agents, such as log collectors, are left out. Pods count as node agents if they run on more than half of
     /// the nodes and receive no external traffic. A DaemonSet that serves no clients is included only if a PDB covers
     /// it.
-    package var nodeBoundServices: [NonEvictedService] { allNodeBoundServices.filter { $0.nodes.count > 1 } }
+    package var nodeBoundServices: [NonEvictedWorkload] { allNodeBoundServices.filter { $0.nodes.count > 1 } }
 
     /// The services whose pods a drain does not evict (DaemonSets or static pods), and that run on a single node. Such
     /// a service is unavailable while its node is down.
-    package var singleNodeServices: [NonEvictedService] {
+    package var singleNodeServices: [NonEvictedWorkload] {
         let singleNode = allNodeBoundServices.filter {
             $0.nodes.count == 1 && ($0.pod.isMirror || receivesExternalTraffic($0.pod))
         }
@@ -37,11 +37,11 @@ extension Cluster {
         return singleNode.filter { !$0.pod.isMirror || $0.nodes.isStrictSubset(of: workers) }
     }
 
-    var allNodeBoundServices: [NonEvictedService] {
+    var allNodeBoundServices: [NonEvictedWorkload] {
         cachedNodeBoundServices ?? findNodeBoundServices() + [longhorn].compactMap(\.self)
     }
 
-    private func findNodeBoundServices() -> [NonEvictedService] {
+    private func findNodeBoundServices() -> [NonEvictedWorkload] {
         var members: [String: [Int]] = [:]
         for row in templateRanges {
             let first = pods[row.lowerBound]
@@ -61,7 +61,7 @@ extension Cluster {
                 return nil
             }
             let limit = max(1, min(allowed, nodes.count - 1))
-            return NonEvictedService(name: name, nodes: nodes, maxUnavailable: limit, pod: pods[members[0]])
+            return NonEvictedWorkload(name: name, nodes: nodes, maxUnavailable: limit, pod: pods[members[0]])
         }
     }
 

@@ -2,7 +2,7 @@ import ClusterModel
 
 /// The plan request, as stored under the JSON key `campaign` of a plan file. `purpose` is `upgrade` (with `version` and
 /// optional `via`), `service`, or `replace` (with `node` and optional `with`).
-struct PlanFileRequest: Hashable, Codable {
+struct StoredPlanRequest: Hashable, Codable {
     var purpose: String
     var version: String?
     /// For an upgrade over several minor versions: the patch release to use for each intermediate minor version.

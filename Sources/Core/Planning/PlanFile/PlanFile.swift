@@ -13,12 +13,12 @@ package struct PlanFile: Hashable, Sendable, Codable {
     private var createdAt: Instant
     private var namesReplacedAt: Instant?
     private var nodeUIDs: [String: String]?
-    private var campaign: PlanFileRequest
+    private var campaign: StoredPlanRequest
     private var policy: PlanFilePolicy
     private var playbook: EmbeddedPlaybook?
     private var waves: [PlanFileWave]
     private var findings: [PlanFileFinding]
-    private var bounds: MinimumPlanCost
+    private var bounds: PlanLowerBounds
     private var estimate: EstimatedDurationRange?
     private var totals: PlanTotals
 
@@ -30,7 +30,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
         createdAt = plan.createdAt
         namesReplacedAt = plan.anonymizedAt
         nodeUIDs = plan.nodeUIDs.isEmpty ? nil : plan.nodeUIDs
-        campaign = PlanFileRequest(plan.request)
+        campaign = StoredPlanRequest(plan.request)
         policy = PlanFilePolicy(plan.policy)
         playbook = plan.playbook
         waves = plan.waves.map { PlanFileWave($0, moves: hasMoves ? $0.moves : []) }
@@ -68,7 +68,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
         createdAt = try container.decode(Instant.self, forKey: .createdAt)
         namesReplacedAt = try container.decodeIfPresent(Instant.self, forKey: .namesReplacedAt)
         nodeUIDs = try container.decodeIfPresent([String: String].self, forKey: .nodeUIDs)
-        campaign = try container.decode(PlanFileRequest.self, forKey: .campaign)
+        campaign = try container.decode(StoredPlanRequest.self, forKey: .campaign)
         policy = try container.decode(PlanFilePolicy.self, forKey: .policy)
         playbook = try container.decodeIfPresent(EmbeddedPlaybook.self, forKey: .playbook)
         waves = try container.decode([PlanFileWave].self, forKey: .waves)
@@ -76,8 +76,8 @@ package struct PlanFile: Hashable, Sendable, Codable {
         // The keys for the lower bounds (such as the minimum number of waves), the time estimate and the totals are
         // optional. A handwritten plan may omit them.
         bounds =
-            try container.decodeIfPresent(MinimumPlanCost.self, forKey: .bounds)
-            ?? MinimumPlanCost(waves: 0, rounds: 0, evictions: 0)
+            try container.decodeIfPresent(PlanLowerBounds.self, forKey: .bounds)
+            ?? PlanLowerBounds(waves: 0, rounds: 0, evictions: 0)
         estimate = try container.decodeIfPresent(EstimatedDurationRange.self, forKey: .estimate)
         totals =
             try container.decodeIfPresent(PlanTotals.self, forKey: .totals)

@@ -53,7 +53,7 @@ package struct PlanExplainer: Sendable {
                 )
                 alternatives = []
             } else if let own = waveIndices.first(where: { $0 > index }) {
-                let trial = EarlierWaveCheck(plan, at: index, adding: name, from: own, in: state.cluster)
+                let trial = EarlierWaveFeasibility(plan, at: index, adding: name, from: own, in: state.cluster)
                 let verdict = trial.verdict(computesCost: replans < maxReplans)
                 if case .possible = verdict { replans += 1 }
                 alternatives.append(NodeExplanation.EarlierWave(wave: wave.number, verdict: verdict))

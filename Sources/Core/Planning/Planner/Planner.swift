@@ -174,7 +174,7 @@ private struct UpgradePlanningState {
     /// is planned separately, and may need other waivers. So a warning is kept only if the waiver is unused for every
     /// version.
     private var unusedWaivers: Set<Finding>?
-    var bounds = MinimumPlanCost(waves: 0, rounds: 0, evictions: 0)
+    var bounds = PlanLowerBounds(waves: 0, rounds: 0, evictions: 0)
     /// The first hop (upgrade to one version) in which some control-plane node could not be upgraded. Later hops add no
     /// waves to the plan, and are only checked for blocking findings.
     private var blockedHop: BlockedVersionStep?
@@ -197,7 +197,7 @@ private struct UpgradePlanningState {
         } else {
             // The search has computed lower bounds, such as the minimum number of evictions. They are valid only while
             // all pods are still on their original nodes. So `isFirst` is true only if no earlier wave has moved a pod.
-            let bound = MinimumVersionStepCost(part, in: state.cluster, isFirst: waves.allSatisfy(\.moves.isEmpty))
+            let bound = VersionStepLowerBounds(part, in: state.cluster, isFirst: waves.allSatisfy(\.moves.isEmpty))
             for var wave in part.waves {
                 wave.number = waves.count + 1
                 waves.append(wave)
@@ -248,7 +248,7 @@ private struct UpgradePlanningState {
         for finding in more where !found.contains(where: { $0.isDuplicate(of: finding) }) { found.append(finding) }
     }
 
-    private mutating func add(_ more: MinimumPlanCost) {
+    private mutating func add(_ more: PlanLowerBounds) {
         bounds.waves += more.waves
         bounds.rounds += more.rounds
         bounds.evictions += more.evictions
@@ -275,8 +275,8 @@ private struct UpgradePlanningState {
 
 /// Lower bounds for the numbers of waves, rounds of evictions, and evictions that the upgrade to one version needs. The
 /// bounds hold wherever the upgrades to earlier versions have moved the pods.
-private struct MinimumVersionStepCost {
-    let bounds: MinimumPlanCost
+private struct VersionStepLowerBounds {
+    let bounds: PlanLowerBounds
 
     init(_ part: Plan, in cluster: Cluster, isFirst: Bool) {
         if isFirst {
@@ -290,6 +290,6 @@ private struct MinimumVersionStepCost {
                 && pod.node.map(leaving.contains) == true
         }
         let waves = part.bounds.waves
-        bounds = MinimumPlanCost(waves: waves, rounds: waves, evictions: isSpareless ? movable : 0)
+        bounds = PlanLowerBounds(waves: waves, rounds: waves, evictions: isSpareless ? movable : 0)
     }
 }

@@ -24,7 +24,7 @@ struct PreflightRunner {
         run(SnapshotCompletenessCheck(context: context), from: .everything)
         run(PendingPodsCheck(context: context), from: .everything)
         run(UnknownNodeNameCheck(context: context), from: .everything)
-        run(ReplacementNodeCheck(context: context, nodes: nodes))
+        run(NodeReplacementCheck(context: context, nodes: nodes))
         run(NodeReadyCheck(context: context, nodes: nodes))
         run(EtcdMemberRemovalCheck(context: context, nodes: nodes))
         run(ExternalMaintenanceCheck(context: context, nodes: nodes))
@@ -52,7 +52,7 @@ struct PreflightRunner {
         run(UnschedulablePodCheck(context: context, nodes: nodes))
         run(JobBackoffLimitCheck(context: context, nodes: nodes))
         // This check must be the last one, because it needs all blocking findings about control-plane nodes.
-        run(APIServersFirstCheck(context: context, earlier: report))
+        run(APIServerUpgradeOrderCheck(context: context, earlier: report))
     }
 
     /// Runs the checks that need the planned waves. They report the side effects of the waves, and explain why nodes
@@ -76,11 +76,11 @@ struct PreflightRunner {
         run(SingleReplicaCheck(context: context, nodes: drained))
         run(JobRestartCheck(context: context, nodes: drained))
         run(VirtualMachineRestartCheck(context: context, nodes: drained))
-        run(SingleNodeServiceCheck(context: context, nodes: drained))
+        run(SingleNodeIngressCheck(context: context, nodes: drained))
         run(NodeIPDependencyCheck(context: context, nodes: drained))
         run(SealedVaultCheck(context: context, nodes: drained))
         run(WebhookOutageCheck(context: context, nodes: drained, draft: search.draft))
-        run(PodWaitsForNodeCheck(context: context, search: search, earlierFindings: report.findings))
+        run(PendingUntilNodeReturnsCheck(context: context, search: search, earlierFindings: report.findings))
         run(PreemptionCheck(context: context, draft: search.draft, task: search.end.task))
         run(WorkloadOutageCheck(context: context, draft: search.draft))
         run(CumulativeJobBackoffLimitCheck(context: context, draft: search.draft))

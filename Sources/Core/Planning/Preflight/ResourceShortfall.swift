@@ -47,13 +47,13 @@ extension IndexedCluster {
     /// Returns the name of a CSI driver that is missing on all `nodes`. `resource` must stand for the volume attach
     /// limit of that driver. Nil for other resources, or if some node has the driver.
     func missingDriver(_ resource: Int, on nodes: [Int]) -> Substring? {
-        let driver = ResourceFit.driver(ofResource: resources[resource])
+        let driver = SchedulerResourceModel.driver(ofResource: resources[resource])
         return nodes.allSatisfy { capacity[$0, resource] == 0 } ? driver : nil
     }
 
     /// A remark about the nodes' volume attach limit. Nil if the resource is not such a limit.
     func attachLimitText(of resource: Int, on nodes: [Int]) -> LocalizableMessage? {
-        guard ResourceFit.driver(ofResource: resources[resource]) != nil else { return nil }
+        guard SchedulerResourceModel.driver(ofResource: resources[resource]) != nil else { return nil }
         let limits = nodes.map { capacity[$0, resource] }
         guard let lowest = limits.min(), let highest = limits.max() else { return nil }
         return " (a node attaches at most \(lowest == highest ? "\(lowest)" : "\(lowest) to \(highest)"))"

@@ -1,18 +1,18 @@
 import ClusterModel
 
-extension PlacementRules {
+extension PlacementRuleKinds {
     /// Maps each scheduling rule to the finding rule that reports it. The list is in the order in which the rules are
     /// reported.
     ///
     /// `.rounds` means that a PDB lets pods move only one after another. It comes before pod affinity, so that a pod
     /// that both rules block is reported as a PDB deadlock.
-    static let reportingOrder: [(rule: Finding.Rule, broken: PlacementRules)] = [
+    static let reportingOrder: [(rule: Finding.Rule, broken: PlacementRuleKinds)] = [
         (.noCapacity, .capacity), (.podAntiAffinity, .antiAffinity), (.topologySpread, .spread),
         (.budgetDeadlock, .rounds),
         (.podAffinity, .affinity), (.hostPort, .ports), (.volume, .sharedVolume), (.pinnedPod, .node),
     ]
 
-    private static let all = reportingOrder.reduce(into: PlacementRules()) { $0.formUnion($1.broken) }
+    private static let all = reportingOrder.reduce(into: PlacementRuleKinds()) { $0.formUnion($1.broken) }
 
     var count: Int { rawValue.nonzeroBitCount }
 
@@ -24,7 +24,7 @@ extension PlacementRules {
     ///
     /// Returns a single rule if ignoring that rule is enough, and otherwise a small set of rules. Nil if even ignoring
     /// all rules does not help.
-    static func preventing(_ isPossible: (PlacementRules) -> Bool) -> PlacementRules? {
+    static func preventing(_ isPossible: (PlacementRuleKinds) -> Bool) -> PlacementRuleKinds? {
         if let one = reportingOrder.first(where: { isPossible($0.broken) }) { return one.broken }
         guard isPossible(all) else { return nil }
         return reportingOrder.reversed().reduce(all) { left, rule in
@@ -63,7 +63,7 @@ struct UnschedulableDiagnosis {
             // The pod's affinity would be satisfied if all pods could move at once. The PDBs prevent that, so report
             // them as the cause.
             if rules.contains(.affinity), !unschedulableIgnoringRounds.contains(pod) { rules = .rounds }
-            for (rule, own) in PlacementRules.reportingOrder where rules.contains(own) {
+            for (rule, own) in PlacementRuleKinds.reportingOrder where rules.contains(own) {
                 found += reasons(of: pod, rule).map { (pod, $0) }
             }
         }

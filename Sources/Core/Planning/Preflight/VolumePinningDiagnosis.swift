@@ -14,7 +14,7 @@ struct VolumePinningDiagnosis {
         on index: Int
     ) -> (LocalizableMessage, LocalizableMessage)? {
         if pod.claims.isEmpty { return nil }
-        switch VolumeClaimCheck(indexed.cluster).problem(of: pod) {
+        switch PVCSchedulabilityCheck(indexed.cluster).problem(of: pod) {
         case .missing(let claim):
             return ("its claim \(claim) does not exist", "create the claim \(claim), or take it out of the pod")
         case .unbound(let claim):

@@ -5,7 +5,7 @@ import ClusterModel
 struct DraftWaveConverter {
     let indexed: IndexedCluster
     let ledger: DisruptionLimitTable
-    let task: NodesToDrain
+    let task: WaveSearchInput
     /// The pods as they exist now. In contrast, `indexed` has the pods as their controllers would recreate them.
     let currentPods: [Pod]
     /// The version to which these waves upgrade their nodes. Nil if the plan is not an upgrade.

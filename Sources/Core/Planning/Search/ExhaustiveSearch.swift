@@ -11,7 +11,7 @@ struct ExhaustiveSearch {
     /// How many more pod placements the search may try before it gives up.
     private var remainingSteps: Int
     private(set) var best: (draft: PlanDraft, end: WaveSearchState)
-    private let task: NodesToDrain
+    private let task: WaveSearchInput
 
     init(start: WaveSearchState, best: (draft: PlanDraft, end: WaveSearchState), remainingSteps: Int) {
         self.best = best

@@ -87,7 +87,7 @@ package struct HopPlanner: Sendable {
         let settled = Set(planned + draft.unplanned)
         let untriedNodes = task.nodes.filter { !settled.contains($0) }
         preflight.runAfterSearch(WaveSearchOutcome(draft: draft, start: start, end: end, untriedNodes: untriedNodes))
-        let bounds = MinimumPlanCostCalculator(
+        let bounds = PlanLowerBoundsCalculator(
             indexed: indexed,
             ledger: ledger,
             task: drainTask(for: planned, indexed),
@@ -116,19 +116,19 @@ package struct HopPlanner: Sendable {
                 createdAt: createdAt,
                 waves: writer.waves(draft.waves),
                 findings: [],
-                bounds: MinimumPlanCost(waves: 0, rounds: 0, evictions: 0)
+                bounds: PlanLowerBounds(waves: 0, rounds: 0, evictions: 0)
             )
             return draftProof(verifier, plan).isEmpty
         }
     }
 
-    private func drainTask(for nodes: [Int], _ indexed: IndexedCluster) -> NodesToDrain {
+    private func drainTask(for nodes: [Int], _ indexed: IndexedCluster) -> WaveSearchInput {
         let nodes = nodes.sorted()
         let members = nodes.filter(indexed.isControlPlane)
         // Nodes with a database primary go last, so that the primary fails over to a pod that has already moved.
         let controlPlane =
             members.filter { !indexed.primaryNodes.contains($0) } + members.filter { indexed.primaryNodes.contains($0) }
-        return NodesToDrain(
+        return WaveSearchInput(
             servers: controlPlane.filter(indexed.servesAPI),
             etcdNodes: controlPlane.filter { !indexed.servesAPI($0) },
             workers: nodes.filter { !indexed.isControlPlane($0) },

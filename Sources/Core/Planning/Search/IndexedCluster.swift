@@ -59,7 +59,7 @@ final class IndexedCluster: Sendable {
         self.letsPodsWait = letsPodsWait
         let soleNodeWebhookPods = cluster.soleNodeWebhookPods
         self.soleNodeWebhookPods = soleNodeWebhookPods
-        let fit = ResourceFit(present, renewed: cluster)
+        let fit = SchedulerResourceModel(present, renewed: cluster)
         nodeIndex = Dictionary(zip(cluster.nodes.map(\.name), 0...), uniquingKeysWith: { first, _ in first })
         var extended = Set(fit.allocatable.flatMap(\.extended.keys))
         for wanted in fit.requests where !wanted.extended.isEmpty { extended.formUnion(wanted.extended.keys) }

@@ -1,5 +1,5 @@
 /// A set of scheduling rules: either the rules that a pod violates on a node, or the rules to ignore.
-struct PlacementRules: OptionSet, Hashable {
+struct PlacementRuleKinds: OptionSet, Hashable {
     let rawValue: Int
     static let antiAffinity = Self(rawValue: 1)
     static let ports = Self(rawValue: 2)
@@ -19,7 +19,7 @@ struct PlacementRules: OptionSet, Hashable {
 /// is reused for all candidate nodes of the pod.
 struct InterPodRuleCheck {
     private let rules: InterPodRules.RuleSet
-    private let relaxed: PlacementRules
+    private let relaxed: PlacementRuleKinds
     /// For each topology spread constraint of the pod: the lowest number of matching pods in any domain.
     private let minCounts: [Int32]
     /// True if the pod may start although its affinity is unmet. The scheduler allows that if no pod matches the
@@ -41,7 +41,7 @@ struct InterPodRuleCheck {
         _ counts: InterPodRuleCounts,
         mayBeFirst: Bool,
         loose: Bool,
-        relaxed: PlacementRules,
+        relaxed: PlacementRuleKinds,
         origin: Int? = nil
     ) {
         self.origin = origin
@@ -54,8 +54,8 @@ struct InterPodRuleCheck {
     func allows(_ node: Int, _ counts: InterPodRuleCounts) -> Bool { violations(on: node, counts, limit: 1).isEmpty }
 
     /// The rules that the pod would violate on the node. With `limit: 1`, returns after the first violation.
-    func violations(on node: Int, _ counts: InterPodRuleCounts, limit: Int = .max) -> PlacementRules {
-        var broken: PlacementRules = []
+    func violations(on node: Int, _ counts: InterPodRuleCounts, limit: Int = .max) -> PlacementRuleKinds {
+        var broken: PlacementRuleKinds = []
         if !relaxed.contains(.antiAffinity), rules.avoids.contains(where: { counts.count($0, at: node) > 0 }) {
             broken.insert(.antiAffinity)
             if limit == 1 { return broken }

@@ -203,7 +203,7 @@ extension SchedulingRequirements {
 }
 
 extension InterPodRulesBuilder {
-    private struct Constraint: Hashable {
+    private struct SpreadConstraintKey: Hashable {
         var namespace: String
         var spread: TopologySpread
         /// The requirements that a node must meet to be included in the topology spread calculation.
@@ -211,8 +211,8 @@ extension InterPodRulesBuilder {
     }
 
     private mutating func addSpread(_ index: PodSelectorIndex) {
-        var numbers: [Constraint: Int] = [:]
-        var constraints: [(constraint: Constraint, pods: [Int])] = []
+        var numbers: [SpreadConstraintKey: Int] = [:]
+        var constraints: [(constraint: SpreadConstraintKey, pods: [Int])] = []
         var row = Int32(-1)
         var own: [Int] = []
         for index in cluster.podIndices(whereTemplate: { !$0.topologySpread.isEmpty })
@@ -222,7 +222,7 @@ extension InterPodRulesBuilder {
                 let pod = cluster.pods[index]
                 own = pod.topologySpread.map { spread in
                     let nodes = SchedulingRequirements(of: spread, in: pod)
-                    let constraint = Constraint(namespace: pod.id.namespace, spread: spread, nodes: nodes)
+                    let constraint = SpreadConstraintKey(namespace: pod.id.namespace, spread: spread, nodes: nodes)
                     let number = numbers[constraint] ?? constraints.count
                     if number == constraints.count {
                         numbers[constraint] = number
@@ -236,7 +236,7 @@ extension InterPodRulesBuilder {
         for (constraint, pods) in constraints { addSpread(constraint, pods, index) }
     }
 
-    private mutating func addSpread(_ constraint: Constraint, _ pods: [Int], _ index: PodSelectorIndex) {
+    private mutating func addSpread(_ constraint: SpreadConstraintKey, _ pods: [Int], _ index: PodSelectorIndex) {
         let spread = constraint.spread
         let counted =
             spread.selector.map { selector in

@@ -40,7 +40,7 @@ struct MultiStrategyWaveSearch {
     ) -> (draft: PlanDraft, end: WaveSearchState) {
         let pods = ready.task.nodes.reduce(0) { $0 + ready.podsOnNode[$1].count }
         if pods > Self.largeClusterPods { return found }
-        let bounds = MinimumPlanCostCalculator(
+        let bounds = PlanLowerBoundsCalculator(
             indexed: indexed,
             ledger: ledger,
             task: ready.task,
@@ -97,7 +97,7 @@ struct MultiStrategyWaveSearch {
         from start: WaveSearchState,
         like known: PlanDraft? = nil
     ) -> (draft: PlanDraft, end: WaveSearchState) {
-        let bounds = MinimumPlanCostCalculator(
+        let bounds = PlanLowerBoundsCalculator(
             indexed: indexed,
             ledger: ledger,
             task: start.task,
@@ -145,7 +145,7 @@ struct MultiStrategyWaveSearch {
     private func improved(
         _ found: (draft: PlanDraft, end: WaveSearchState),
         from start: WaveSearchState,
-        _ bounds: MinimumPlanCostCalculator,
+        _ bounds: PlanLowerBoundsCalculator,
         pods: Int
     ) -> (draft: PlanDraft, end: WaveSearchState) {
         let ready = stateAfterControlPlane(found.draft, from: start)

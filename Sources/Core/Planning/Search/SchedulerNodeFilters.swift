@@ -3,7 +3,7 @@ import ClusterModel
 /// The scheduler's filters that depend only on the node, evaluated for all pods. Pods with equal requirements share one
 /// result.
 struct SchedulerNodeFilters: Sendable {
-    private struct RuleSet: Hashable {
+    private struct PodRequirementsKey: Hashable {
         var requirements: SchedulingRequirements
         /// True if a claim is missing, unbound, or in exclusive use by another pod.
         var hasClaimProblem: Bool
@@ -18,16 +18,16 @@ struct SchedulerNodeFilters: Sendable {
     /// For each set of node requirements: a node that the scheduler would accept, but that cannot run the images of
     /// those pods.
     private let misschedulingNodes: [Int32: Int]
-    private let distinct: [RuleSet]
+    private let distinct: [PodRequirementsKey]
     /// Whether a node satisfies a set of node requirements. Indexed by set and node.
     private let admits: [Bool]
     private let width: Int
 
     init(_ cluster: Cluster, isOpen: [Bool]) {
-        var numbers: [RuleSet: Int32] = [:]
-        var distinct: [RuleSet] = []
-        let (claims, images) = (VolumeClaimCheck(cluster), ImageNodeRequirementsFinder(cluster))
-        var last: (rules: RuleSet, number: Int32)?
+        var numbers: [PodRequirementsKey: Int32] = [:]
+        var distinct: [PodRequirementsKey] = []
+        let (claims, images) = (PVCSchedulabilityCheck(cluster), ContainerImageRequirementsFinder(cluster))
+        var last: (rules: PodRequirementsKey, number: Int32)?
         let rows = cluster.templateNumbers
         var known = Int32(-1)
         rules = cluster.pods.indices.map { index in
@@ -35,7 +35,7 @@ struct SchedulerNodeFilters: Sendable {
             let pod = cluster.pods[index]
             known = pod.claims.isEmpty && images.isUniform ? rows[index] : -1
             let volumes = pod.claims.isEmpty || pod.isFinished ? [] : cluster.volumes(of: pod)
-            let key = RuleSet(
+            let key = PodRequirementsKey(
                 requirements: SchedulingRequirements(of: pod, images: images.requirements(of: pod), volumes: volumes),
                 hasClaimProblem: !pod.claims.isEmpty && claims.problem(of: pod) != nil
             )
@@ -62,11 +62,12 @@ struct SchedulerNodeFilters: Sendable {
         }
     }
 
-    private static func misschedulingNode(for rules: RuleSet, among nodes: [Node], _ isOpen: [Bool]) -> Int? {
+    private static func misschedulingNode(for rules: PodRequirementsKey, among nodes: [Node], _ isOpen: [Bool]) -> Int?
+    {
         let images = rules.requirements.images
         if images.isEmpty { return nil }
         var seen = rules
-        seen.requirements.images = ImageNodeRequirements()
+        seen.requirements.images = ContainerImageRequirements()
         return nodes.indices.first { isOpen[$0] && !images.areMet(by: nodes[$0]) && seen.admit(nodes[$0]) }
     }
 

@@ -1,6 +1,6 @@
 /// One strategy for building waves. The search tries several and keeps the best result.
 struct SearchStrategy {
-    enum FirstWaveChoice {
+    enum FirstWaveStrategy {
         /// The first wave is built like any other.
         case asOrdered
         /// The first wave takes the nodes with the fewest pods. Pods of the first wave can only move to nodes that are
@@ -10,7 +10,7 @@ struct SearchStrategy {
         case allEmpty
     }
 
-    var firstWave: FirstWaveChoice
+    var firstWave: FirstWaveStrategy
     /// If true, waves are filled first with nodes whose pods need to move only once.
     var prefersSingleMoves: Bool
     /// If true, a node whose pods would have to move twice is postponed to a later wave. The node joins the current
@@ -25,7 +25,7 @@ struct SearchStrategy {
 
     /// The strategies to try. The list is deterministic, shorter for large clusters, and limited by `effort`.
     static func all(pods: Int, nodes: Int, effort: Int) -> [SearchStrategy] {
-        let openings: [FirstWaveChoice] = [.emptiest, .allEmpty, .asOrdered]
+        let openings: [FirstWaveStrategy] = [.emptiest, .allEmpty, .asOrdered]
         let plain = openings.flatMap { opening in
             [true, false].map {
                 SearchStrategy(firstWave: opening, prefersSingleMoves: $0, defersDoubleMoves: false, noise: 0, seed: 0)

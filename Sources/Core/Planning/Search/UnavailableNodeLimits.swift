@@ -37,7 +37,7 @@ struct UnavailableNodeLimits: Sendable {
 }
 
 /// The input of the search for waves: the nodes to drain, their order, and how many may be out of service at once.
-struct NodesToDrain: Sendable {
+struct WaveSearchInput: Sendable {
     /// The nodes with an API server, in drain order.
     var servers: [Int]
     /// The nodes with an etcd member but no API server.

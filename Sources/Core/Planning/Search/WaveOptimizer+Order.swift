@@ -42,7 +42,7 @@ extension WaveOptimizer {
 
     /// A score for the order of the waves: the sum of each wave's resource load multiplied by its position. A lower
     /// score means that heavily loaded waves come earlier.
-    private func positionWeightedLoad(of outcome: WaveAssignmentResult, _ free: [Double]) -> Double {
+    private func positionWeightedLoad(of outcome: NodeToWaveAssignmentResult, _ free: [Double]) -> Double {
         outcome.waves.enumerated().reduce(0) { $0 + Double($1.offset) * load(of: $1.element, free) }
     }
 

@@ -4,7 +4,7 @@ struct WaveOptimizer {
     let start: WaveSearchState
     private let controlPlane: [DraftWave]
     private let unplannedControlPlane: [Int]
-    private let bounds: MinimumPlanCostCalculator
+    private let bounds: PlanLowerBoundsCalculator
     var generator = SeededRandomGenerator(seed: 42)
     /// How many more assignments of workers to waves the optimizer may simulate before it stops.
     var remainingSteps: Int
@@ -18,7 +18,7 @@ struct WaveOptimizer {
         _ draft: PlanDraft,
         end: WaveSearchState,
         from start: WaveSearchState,
-        bounds: MinimumPlanCostCalculator,
+        bounds: PlanLowerBoundsCalculator,
         remainingSteps: Int
     ) {
         self.start = start
@@ -30,8 +30,11 @@ struct WaveOptimizer {
         best = (draft, end)
     }
 
-    var currentAssignment: WaveAssignment {
-        WaveAssignment(best.draft.waves, left: best.draft.unplanned.filter { !unplannedControlPlane.contains($0) })
+    var currentAssignment: NodeToWaveAssignment {
+        NodeToWaveAssignment(
+            best.draft.waves,
+            left: best.draft.unplanned.filter { !unplannedControlPlane.contains($0) }
+        )
     }
 
     mutating func run() {
@@ -78,10 +81,10 @@ struct WaveOptimizer {
 
     /// Improves the assignment of workers to waves by random changes (simulated annealing), and keeps the best result.
     private mutating func anneal(
-        _ assignment: inout WaveAssignment,
-        _ current: inout WaveAssignmentResult,
+        _ assignment: inout NodeToWaveAssignment,
+        _ current: inout NodeToWaveAssignmentResult,
         limit: Int,
-        until isEnough: (WaveAssignmentResult) -> Bool
+        until isEnough: (NodeToWaveAssignmentResult) -> Bool
     ) {
         var idle = 0
         var cost = current.cost
@@ -120,21 +123,21 @@ struct WaveOptimizer {
 
     /// The nodes that each wave really drained in the simulation. Nodes that fit into no wave are added to the last
     /// wave.
-    private static func assigned(_ outcome: WaveAssignmentResult, _ trial: WaveAssignment) -> [[Int]] {
+    private static func assigned(_ outcome: NodeToWaveAssignmentResult, _ trial: NodeToWaveAssignment) -> [[Int]] {
         var waves = outcome.waves.map(\.nodes)
         while waves.count < trial.waves.count { waves.append([]) }
         if let last = waves.indices.last { waves[last] += outcome.unplanned }
         return waves
     }
 
-    mutating func keepIfBest(_ outcome: WaveAssignmentResult) {
+    mutating func keepIfBest(_ outcome: NodeToWaveAssignmentResult) {
         let draft = draft(of: outcome)
         if draft.cost < best.draft.cost, isValid(draft) { best = (draft, outcome.end) }
     }
 
     /// Builds a complete candidate plan from the simulated worker waves in `outcome`, by adding the control-plane
     /// waves.
-    func draft(of outcome: WaveAssignmentResult) -> PlanDraft {
+    func draft(of outcome: NodeToWaveAssignmentResult) -> PlanDraft {
         var draft = best.draft
         draft.waves = controlPlane + outcome.waves.filter { !$0.nodes.isEmpty }
         draft.unplanned = unplannedControlPlane + outcome.unplanned
@@ -145,17 +148,17 @@ struct WaveOptimizer {
     ///
     /// - Parameter current: An earlier result, whose waves before `first` are reused.
     mutating func simulate(
-        _ assignment: WaveAssignment,
+        _ assignment: NodeToWaveAssignment,
         from first: Int,
-        of current: WaveAssignmentResult?
-    ) -> WaveAssignmentResult {
+        of current: NodeToWaveAssignmentResult?
+    ) -> NodeToWaveAssignmentResult {
         remainingSteps -= 1
         let first = current == nil ? 0 : min(first, current?.starts.count ?? 0)
         var state = current.map { first < $0.starts.count ? $0.starts[first] : $0.end } ?? start
         for (wave, nodes) in assignment.waves.enumerated() {
             for node in nodes { state.drainPosition[node] = wave }
         }
-        var outcome = WaveAssignmentResult(
+        var outcome = NodeToWaveAssignmentResult(
             starts: current.map { Array($0.starts[..<first]) } ?? [],
             waves: current.map { Array($0.waves[..<first]) } ?? [],
             end: state,

@@ -3,7 +3,7 @@ import ClusterModel
 /// Builds the waves one after another, with one search strategy.
 struct WaveSearch {
     private let strategy: SearchStrategy
-    private let task: NodesToDrain
+    private let task: WaveSearchInput
     private let indexed: IndexedCluster
     private var state: WaveSearchState
     private var pending: [Int]

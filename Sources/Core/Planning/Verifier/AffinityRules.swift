@@ -62,7 +62,7 @@ extension PlanVerifier.WaveReplay {
     ) -> [(arrival: (pod: Int, node: Int), fault: PlanViolation.DestinationNodeViolation)] {
         let withAffinity = moves.arrivals.filter { verifier.interPodAffinity.ownAffinityTerms[$0.pod] != nil }
         if withAffinity.isEmpty { return [] }
-        var matches = AffinityMatches(of: withAffinity, verifier.interPodAffinity)
+        var matches = PodAffinityMatchCounts(of: withAffinity, verifier.interPodAffinity)
         let matchingPods = matches.matchingPods
         countExisting(matchingPods, in: &matches, moves)
         for termDomain in keptDomains(by: matchingPods, matches, moves) { matches.keepOne(at: termDomain) }
@@ -84,10 +84,10 @@ extension PlanVerifier.WaveReplay {
     /// within the domain, and their PDB keeps at least one of them running.
     private func keptDomains(
         by matchingPods: Set<Int>,
-        _ matches: AffinityMatches,
+        _ matches: PodAffinityMatchCounts,
         _ moves: WaveEvictions
-    ) -> [AffinityMatches.AffinityTermDomain] {
-        var moving: [Int: [AffinityMatches.AffinityTermDomain: Int]] = [:]
+    ) -> [PodAffinityMatchCounts.AffinityTermDomain] {
+        var moving: [Int: [PodAffinityMatchCounts.AffinityTermDomain: Int]] = [:]
         for (arrival, origin) in zip(moves.arrivals, moves.origins) where matchingPods.contains(arrival.pod) {
             let termDomains = matches.keptDomains(keptBy: arrival.pod, from: origin, to: arrival.node)
             if termDomains.isEmpty { continue }
@@ -102,7 +102,11 @@ extension PlanVerifier.WaveReplay {
     ///
     /// A pod that is leaving its node satisfies no affinity, but is still recorded. The scheduler lets a pod with
     /// affinity to its own group start alone only if no matching pod exists. A leaving pod still exists.
-    private func countExisting(_ matchingPods: Set<Int>, in matches: inout AffinityMatches, _ moves: WaveEvictions) {
+    private func countExisting(
+        _ matchingPods: Set<Int>,
+        in matches: inout PodAffinityMatchCounts,
+        _ moves: WaveEvictions
+    ) {
         let moved = Set(moves.arrivals.map(\.pod)).union(moves.waiting)
         for matchingPod in matchingPods.subtracting(moved) {
             guard let node = nodeOfPod[matchingPod] else { continue }

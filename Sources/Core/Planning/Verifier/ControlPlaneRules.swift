@@ -34,7 +34,7 @@ extension PlanVerifier.WaveReplay {
     /// drained, one at a time.
     private func majorityViolation(
         _ leaving: [Int],
-        of members: [String: ControlPlane.Health],
+        of members: [String: ControlPlane.ComponentHealth],
         voters: Int
     ) -> PlanViolation.ControlPlaneViolation? {
         guard members.count >= 3, leaving.contains(where: { members[node($0).name] != nil && node($0).ready }) else {
@@ -57,7 +57,7 @@ extension PlanVerifier.WaveReplay {
 
     /// How many of `nodes` stay in service while the `leaving` nodes are down. A node that is missing from the snapshot
     /// is counted if its control-plane pod is healthy.
-    private func inServiceCount(in nodes: [String: ControlPlane.Health], without leaving: [Int]) -> Int {
+    private func inServiceCount(in nodes: [String: ControlPlane.ComponentHealth], without leaving: [Int]) -> Int {
         nodes.count { name, health in
             guard health == .healthy else { return false }
             guard let index = verifier.nodeIndices[name] else { return true }

@@ -28,7 +28,7 @@ extension PlanVerifier {
             var toleratesNodeOutage = false
         }
 
-        enum EvictionCost: Sendable {
+        enum DisruptionLimitsUsedByEviction: Sendable {
             case free
             case counted(limit: Int)
             /// Several PDBs select the pod, so the API server refuses the eviction. If the user has accepted this
@@ -39,7 +39,7 @@ extension PlanVerifier {
         /// The limits of all PDBs, followed by Evenkeel's default limits for workloads without a PDB.
         private(set) var limits: [BudgetAllowance]
         /// For each pod: the disruption limits, such as PDBs, that its eviction counts against.
-        private var evictions: [EvictionCost] = []
+        private var evictions: [DisruptionLimitsUsedByEviction] = []
 
         /// Computes how many evictions each disruption limit, such as a PDB, allows in the cluster. If `letsJobsEnd` is
         /// true, drains wait for Job pods to finish, so Job pods count against no limit.
@@ -124,7 +124,12 @@ extension PlanVerifier {
         ///
         /// - Parameter own: The index of the limit that Evenkeel applies to the pod's workload if no PDB selects the
         ///   pod.
-        private func cost(isReady: Bool, _ budgets: [Int], _ own: Int?, of all: [DisruptionBudget]) -> EvictionCost {
+        private func cost(
+            isReady: Bool,
+            _ budgets: [Int],
+            _ own: Int?,
+            of all: [DisruptionBudget]
+        ) -> DisruptionLimitsUsedByEviction {
             func counts(_ limit: Int) -> Bool { isReady || !limits[limit].allowsEvictingUnready }
             if budgets.count > 1 {
                 return .several(budgets.map { all[$0].id }, limits: budgets.filter(counts))
@@ -134,7 +139,7 @@ extension PlanVerifier {
         }
 
         /// The disruption limits, such as PDBs, that the pod's eviction counts against.
-        func eviction(of pod: Int) -> EvictionCost { evictions[pod] }
+        func eviction(of pod: Int) -> DisruptionLimitsUsedByEviction { evictions[pod] }
     }
 }
 

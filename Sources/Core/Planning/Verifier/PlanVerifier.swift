@@ -27,7 +27,7 @@ package struct PlanVerifier: Sendable {
     /// The work that other users or tools are doing on each node, by node name.
     let externalMaintenance: [String: ExternalMaintenance]
     let groups: NodeGroupSizes
-    let nodeBoundServices: [NonEvictedService]
+    let nodeBoundServices: [NonEvictedWorkload]
     let interPodAffinity: InterPodAffinity
     let topologySpreads: PodTopologySpread
     let claimUsers: [ClaimID: [Int]]
@@ -37,7 +37,7 @@ package struct PlanVerifier: Sendable {
     let nominatedPods: [Int: [Int]]
     let soleNodeWebhookPods: Set<PodID>
     let riskFinder: EvictionRiskFinder
-    let images: ImageNodeRequirementsFinder
+    let images: ContainerImageRequirementsFinder
     /// The failure counts of the Jobs that would fail if one more of their pods were evicted.
     let jobFailures: [WorkloadID: JobFailureCount]
 
@@ -76,7 +76,7 @@ package struct PlanVerifier: Sendable {
         nominatedPods = Self.findNominatedPods(in: cluster, nodeIndices)
         soleNodeWebhookPods = cluster.soleNodeWebhookPods
         riskFinder = EvictionRiskFinder(cluster)
-        images = ImageNodeRequirementsFinder(cluster)
+        images = ContainerImageRequirementsFinder(cluster)
         let failures = policy.jobs.waitsForJobs ? [:] : cluster.workloads.compactMapValues(\.jobFailures)
         jobFailures = failures.filter { $0.value.count >= $0.value.limit }
     }

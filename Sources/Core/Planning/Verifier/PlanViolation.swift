@@ -150,7 +150,7 @@ package enum PlanViolation: Hashable, Sendable {
         /// The node does not declare a feature that the pod needs.
         case feature(String)
         /// The node does not meet these requirements of the pod's images.
-        case images(ImageNodeRequirements)
+        case images(ContainerImageRequirements)
     }
 
     /// A topology domain: the nodes with one value of a label.

@@ -59,7 +59,7 @@ extension RunStateMachine {
             guard [.returned, .recovered].contains(nodes[node]?.phase) else { continue }
             if let pod = podsWithoutNetwork(on: node, cluster).first {
                 let since = podChecks.firstPods[node]?.since ?? now
-                podChecks.firstPods[node] = PodStartTracker.PendingFirstPod(pod: pod.id, since: since)
+                podChecks.firstPods[node] = PodStartTracker.PendingFirstPodOnNode(pod: pod.id, since: since)
             } else if podChecks.firstPods[node] != nil, shortfall(in: cluster, nodesAreOut: true) == nil {
                 // The Pending pod on this node is gone, but it may never have started. Docker Swarm and ECS remove a
                 // pod (task) that cannot start, and create a new one. So stop the timeout for the node's first pod only
@@ -75,7 +75,7 @@ extension RunStateMachine {
         }
     }
 
-    func deadline(of first: PodStartTracker.PendingFirstPod) -> Instant {
+    func deadline(of first: PodStartTracker.PendingFirstPodOnNode) -> Instant {
         watchGaps.deadline(for: spec.timeouts.nodeReady, since: first.since)
     }
 
@@ -167,7 +167,7 @@ extension RunStateMachine {
         if pod.isInHostNetwork || pod.drainBehavior == .leavesWithNode { return false }
         let requirements = SchedulingRequirements(
             of: pod,
-            images: ImageNodeRequirements(),
+            images: ContainerImageRequirements(),
             volumes: cluster.snapshot.volumes(of: pod)
         )
         return podChecks.unprovenNodes.lazy.compactMap(cluster.node).contains { node in

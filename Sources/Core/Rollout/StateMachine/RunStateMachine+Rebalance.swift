@@ -2,7 +2,7 @@ package import ClusterModel
 import Planning
 
 /// The move of one pod to an emptier node.
-package struct RebalancePodMove: Hashable, Sendable, Codable {
+package struct PodMoveForRebalancing: Hashable, Sendable, Codable {
     package var pod: PodID
     package var uid: String
     package var node: String
@@ -16,7 +16,7 @@ package struct RebalancePodMove: Hashable, Sendable, Codable {
 /// The progress of moving pods to emptier nodes.
 struct RebalanceProgress: Sendable {
     /// The pod move that is in progress. The next pod is moved only when the workload of this pod is healthy again.
-    var relocation: RebalancePodMove?
+    var relocation: PodMoveForRebalancing?
     /// The time when the current move started.
     var since = Instant(milliseconds: 0)
     /// True if the eviction of the moving pod was accepted.
@@ -68,7 +68,7 @@ extension RunStateMachine {
         return [.record(.relocated(pod: relocation.pod, hasLeft: left < relocation.onNode))]
     }
 
-    private func awaitReplacementPod(of relocation: RebalancePodMove) -> [RunEffect] {
+    private func awaitReplacementPod(of relocation: PodMoveForRebalancing) -> [RunEffect] {
         let limit = max(spec.timeouts.drain, spec.timeouts.recover)
         let deadline = watchGaps.deadline(for: limit, since: rebalanceProgress.since)
         if now <= deadline {
@@ -93,7 +93,7 @@ extension RunStateMachine {
             let before = rebalanceProgress.before ?? fullness
             return .rebalanced(RebalanceSummary(pods: rebalanceProgress.moved, before: before, after: fullness))
         }
-        let relocation = RebalancePodMove(
+        let relocation = PodMoveForRebalancing(
             pod: move.pod,
             uid: pod.uid,
             node: move.from,

@@ -6,7 +6,9 @@ extension Playbook {
     ///
     /// - Parameter key: the YAML key of the value, such as `run`.
     package static func location(of value: String, under key: String, in text: String) -> (line: Int, column: Int)? {
-        guard let root = tryOrLog({ try Yams.compose(yaml: ResolvedPlaybookText(text).mainText) }) else { return nil }
+        guard let root = tryOrLog({ try Yams.compose(yaml: PlaybookTextWithIncludes(text).mainText) }) else {
+            return nil
+        }
         return location(of: value, under: key, in: root)
     }
 

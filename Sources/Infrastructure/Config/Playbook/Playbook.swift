@@ -11,7 +11,7 @@ package struct Playbook: Codable, Hashable, Sendable {
     /// How long a node may take to come back from a reboot.
     package var rebootTimeout: Duration
     /// The only nodes that the playbook may run on. Nil allows all nodes.
-    package var nodes: [NodeNameWithLocation]?
+    package var nodes: [NodeNameInPlaybook]?
     /// True if the playbook needs the target version of an upgrade with its patch number: `1.36.2`, not `1.36`. In an
     /// upgrade through several minor versions, this applies to each of them.
     package var needsPatch: Bool
@@ -30,7 +30,7 @@ package struct Playbook: Codable, Hashable, Sendable {
         needed: String? = nil,
         stages: [StepsForNodeRoles],
         rebootTimeout: Duration = defaultRebootTimeout,
-        nodes: [NodeNameWithLocation]? = nil,
+        nodes: [NodeNameInPlaybook]? = nil,
         needsPatch: Bool = false,
         file: String = ""
     ) {
@@ -111,7 +111,7 @@ package struct StepsForNodeRoles: Codable, Hashable, Sendable {
 }
 
 /// A node name in a playbook, with its line and column.
-package struct NodeNameWithLocation: Codable, Hashable, Sendable {
+package struct NodeNameInPlaybook: Codable, Hashable, Sendable {
     package var name: String
     package var line: Int
     package var column: Int

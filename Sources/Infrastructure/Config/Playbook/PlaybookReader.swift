@@ -6,7 +6,7 @@ extension Playbook {
     ///
     /// - Parameters:
     ///   - file: The file name for error messages.
-    ///   - text: The playbook, or a ``ResolvedPlaybookText``.
+    ///   - text: The playbook, or a ``PlaybookTextWithIncludes``.
     package static func load(file: String, text: String) throws(YAMLValidationError) -> Playbook {
         try resolve(file: file, text: text) { _ in nil }.playbook
     }
@@ -16,7 +16,7 @@ extension Playbook {
         file: String,
         text: String,
         read: @escaping ReadFile
-    ) throws(YAMLValidationError) -> (playbook: Playbook, text: ResolvedPlaybookText) {
+    ) throws(YAMLValidationError) -> (playbook: Playbook, text: PlaybookTextWithIncludes) {
         let includes = PlaybookIncludeResolver(file: file, text: text, read: read)
         let playbook = try PlaybookReader(file: file, includes: includes, isIncluded: false).read(
             includes.resolved.mainText
@@ -97,16 +97,16 @@ struct PlaybookReader {
         return name
     }
 
-    private static func nodeNames(_ node: YAMLValueWithLocation) -> [NodeNameWithLocation]? {
+    private static func nodeNames(_ node: YAMLValueWithLocation) -> [NodeNameInPlaybook]? {
         guard let items = node.items(of: "node names") else { return nil }
         guard !items.isEmpty else {
             return node.reportProblem("names no node", fix: "take the key out to allow every node")
         }
-        var names: [NodeNameWithLocation] = []
+        var names: [NodeNameInPlaybook] = []
         for item in items {
             guard let name = item.singleLine("the node's name") else { continue }
             if names.contains(where: { $0.name == name }) { item.reportProblem("node `\(name)` is named twice") }
-            names.append(NodeNameWithLocation(name: name, line: item.line, column: item.column))
+            names.append(NodeNameInPlaybook(name: name, line: item.line, column: item.column))
         }
         return names
     }

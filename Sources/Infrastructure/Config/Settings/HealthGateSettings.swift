@@ -1,7 +1,7 @@
 /// A health condition that must be true before a run continues.
 package struct HealthGateSettings: Hashable, Sendable {
     /// The point in a run at which a gate (a health check that must pass) is checked.
-    package enum RunPhase: String, CaseIterable, Hashable, Sendable {
+    package enum TimeOfCheck: String, CaseIterable, Hashable, Sendable {
         /// The condition is checked before the first wave.
         case start = "campaign"
         /// The condition is checked before each wave.
@@ -21,7 +21,7 @@ package struct HealthGateSettings: Hashable, Sendable {
     package static let currentNodePlaceholder = "$NODE"
 
     package var name: String
-    package var phases: Set<RunPhase>
+    package var phases: Set<TimeOfCheck>
     package var kind: Kind
     /// The node from which the check runs, over SSH. Nil to run it on the computer that runs Evenkeel.
     package var via: String?
@@ -32,7 +32,7 @@ package struct HealthGateSettings: Hashable, Sendable {
 
     package init(
         name: String,
-        phases: Set<RunPhase> = [.waves],
+        phases: Set<TimeOfCheck> = [.waves],
         kind: Kind,
         via: String? = nil,
         timeout: Duration = .seconds(300),

@@ -10,7 +10,7 @@ enum HealthGateSettingsReader {
             return nil
         }
         var gate = HealthGateSettings(name: name, kind: kind)
-        if let phases = keys["at"]?.choices(of: "places", HealthGateSettings.RunPhase.self) {
+        if let phases = keys["at"]?.choices(of: "places", HealthGateSettings.TimeOfCheck.self) {
             gate.phases = Set(phases)
         }
         let timeout = keys["timeout"].map { $0.duration() } ?? gate.timeout

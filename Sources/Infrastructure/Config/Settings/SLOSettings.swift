@@ -2,7 +2,7 @@ package import ClusterModel
 
 /// An availability objective (SLO) from the settings.
 package struct SLOSettings: Hashable, Sendable {
-    package enum PlannedDowntime: String, CaseIterable, Hashable, Sendable {
+    package enum PlannedDowntimePolicy: String, CaseIterable, Hashable, Sendable {
         /// Planned downtime uses up the error budget.
         case counted
         /// Planned downtime does not use up the error budget. It is subtracted from the downtime, and also from the
@@ -19,7 +19,7 @@ package struct SLOSettings: Hashable, Sendable {
     /// The target availability, as a fraction above 0 and below 1.
     package var availability: Double
     package var window: Duration
-    package var maintenance: PlannedDowntime
+    package var maintenance: PlannedDowntimePolicy
 
     package init(
         workload: GlobPattern,
@@ -27,7 +27,7 @@ package struct SLOSettings: Hashable, Sendable {
         selectorText: String? = nil,
         availability: Double,
         window: Duration = .seconds(30 * 86_400),
-        maintenance: PlannedDowntime = .counted
+        maintenance: PlannedDowntimePolicy = .counted
     ) {
         self.workload = workload
         self.selector = selector

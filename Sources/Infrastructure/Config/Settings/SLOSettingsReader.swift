@@ -9,7 +9,7 @@ enum SLOSettingsReader {
         let workload = isBySelector ? GlobPattern("*/*") : keys.required("workload").flatMap(workload)
         let availability = keys.required("availability").flatMap(availability)
         let window = keys["window"].map { $0.days() }
-        let maintenance = keys["maintenance"]?.choice(SLOSettings.PlannedDowntime.self)
+        let maintenance = keys["maintenance"]?.choice(SLOSettings.PlannedDowntimePolicy.self)
         guard let workload, let availability else { return nil }
         var objective = SLOSettings(workload: workload, availability: availability)
         if let selector {

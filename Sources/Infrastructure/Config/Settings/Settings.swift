@@ -30,7 +30,7 @@ package struct Settings: Hashable, Sendable {
     /// The details about the customer and the contract that are printed in reports.
     package var report: ReportSettings
     /// The probes that check workloads from outside.
-    package var probes: [ProbeSettings]
+    package var probes: [AvailabilityProbeSettings]
     /// The settings of `evenkeel agent`. The agent fetches and executes signed instructions (orders), for a cluster
     /// that accepts no connections from outside.
     package var orders: RemoteAgentSettings
@@ -62,7 +62,7 @@ package struct Settings: Hashable, Sendable {
         timeouts: TimeoutSettings = TimeoutSettings(),
         objectives: [SLOSettings] = [],
         report: ReportSettings = ReportSettings(),
-        probes: [ProbeSettings] = [],
+        probes: [AvailabilityProbeSettings] = [],
         orders: RemoteAgentSettings = RemoteAgentSettings()
     ) {
         self.cluster = cluster

@@ -204,11 +204,11 @@ private enum SettingsReader {
         return settings
     }
 
-    private static func probes(_ document: YAMLMapping) -> [ProbeSettings] {
+    private static func probes(_ document: YAMLMapping) -> [AvailabilityProbeSettings] {
         let entries = document["probes"]?.items(of: "entries with `workload` and what to check") ?? []
         var named: Set<[String]> = []
         return entries.compactMap { node in
-            guard let probe = ProbeSettingsReader.entry(node) else { return nil }
+            guard let probe = AvailabilityProbeSettingsReader.entry(node) else { return nil }
             guard named.insert([probe.workload, probe.name]).inserted else {
                 return node.reportProblem(
                     "\(probe.workload) has a probe `\(probe.name)` already",

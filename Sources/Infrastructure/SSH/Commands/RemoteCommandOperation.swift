@@ -62,7 +62,7 @@ final class RemoteCommandOperation: SSHChannelOperation {
         }
     }
 
-    private func request(in channel: any SessionChannel) -> ChannelOpenResult {
+    private func request(in channel: any SSHSessionChannel) -> ChannelOpenResult {
         if isFinished {
             stage = .closing(channel)
             return .done
@@ -108,7 +108,7 @@ final class RemoteCommandOperation: SSHChannelOperation {
         }
     }
 
-    private func sendInput(_ channel: any SessionChannel) throws(LibSSH2Error) -> Bool {
+    private func sendInput(_ channel: any SSHSessionChannel) throws(LibSSH2Error) -> Bool {
         if inputEnded { return false }
         var moved = false
         while input.readableBytes > 0 {
@@ -124,13 +124,13 @@ final class RemoteCommandOperation: SSHChannelOperation {
         return inputEnded || moved
     }
 
-    private func endInput(of channel: any SessionChannel) {
+    private func endInput(of channel: any SSHSessionChannel) {
         if inputEnded { return }
         if case .wouldBlock = channel.sendEndOfInput() { return }
         inputEnded = true
     }
 
-    private func readOutput(_ channel: any SessionChannel) throws(LibSSH2Error) -> Int {
+    private func readOutput(_ channel: any SSHSessionChannel) throws(LibSSH2Error) -> Int {
         let first = try channel.drain(.output) { bytes in
             output.append(bytes)
             onOutput?(.standardOutput(Array(bytes)))
@@ -147,7 +147,7 @@ final class RemoteCommandOperation: SSHChannelOperation {
     /// Hands over the closed channel, so that the SSH session can keep it for answering keepalive requests. Returns nil
     /// if the channel has received a lot of data. In that case, libssh2 might still send a flow-control message for the
     /// closed channel.
-    func takeClosedChannel() -> (any SessionChannel)? {
+    func takeClosedChannel() -> (any SSHSessionChannel)? {
         guard receivedBytes < 262_144, case .closing(let channel) = stage, channel.isAtEnd,
             case .done = channel.waitUntilClosed(), case .done = channel.close()
         else { return nil }

@@ -58,7 +58,7 @@ package struct SSHConfigLocation: Hashable, Sendable, CustomStringConvertible {
 
 /// A parsed line of the SSH configuration, not yet applied to a server.
 enum SSHConfigStatement: Sendable {
-    case host(SSHConfigPatterns)
+    case host(SSHConfigPatternList)
     case match([SSHMatchCriterion], SSHConfigLocation)
     case set(SSHConfigSetting)
     /// An unknown option. It is an error unless `IgnoreUnknown` lists it.

@@ -57,7 +57,7 @@ struct SSHConfigReader {
         switch first.lowercased() {
         case "host":
             if words.contains("") { throw SSHConfigError(location: location, text: "Host has an empty pattern") }
-            return .host(SSHConfigPatterns(words))
+            return .host(SSHConfigPatternList(words))
         case "match":
             do { return .match(try SSHMatchCriterion.parseAll(line), location) } catch {
                 throw SSHConfigError(location: location, text: error.text)

@@ -42,7 +42,7 @@ extension SSHConfigResolver {
         let isPermitted = (values[.canonicalizePermittedCNAMEs] ?? []).contains { rule in
             if rule == "*" { return true }
             let parts = rule.split(separator: ":", maxSplits: 1).map {
-                SSHConfigPatterns(list: String($0), ignoresCase: true)
+                SSHConfigPatternList(list: String($0), ignoresCase: true)
             }
             return parts.count == 2 && parts[0].matches(host) && parts[1].matches(alias)
         }

@@ -27,12 +27,12 @@ struct SSHConfigResolver {
     /// True if the caller set the user name, so it does not come from a file.
     private let hasExplicitUser: Bool
 
-    /// Whether the lines of a `Host` or `Match` block apply.
+    /// Whether the lines of a `Host` or `AffectedArgument` block apply.
     private enum BlockState {
         case off
         case on
-        /// Evenkeel cannot evaluate the condition of this `Match` block. That is harmless unless a line of the block
-        /// would change a setting, so the error is thrown only in that case.
+        /// Evenkeel cannot evaluate the condition of this `AffectedArgument` block. That is harmless unless a line of
+        /// the block would change a setting, so the error is thrown only in that case.
         case undecidable(SSHConfigError)
 
         var isOff: Bool { if case .off = self { true } else { false } }
@@ -58,7 +58,8 @@ struct SSHConfigResolver {
 
     /// Applies the statements of a configuration file to the server's options.
     ///
-    /// - Parameter outer: for an included file, whether the `Host` or `Match` block around the `Include` line applies.
+    /// - Parameter outer: for an included file, whether the `Host` or `AffectedArgument` block around the `Include`
+    ///   line applies.
     private mutating func applyStatements(
         _ statements: [SSHConfigStatement],
         _ state: inout BlockState,
@@ -93,7 +94,7 @@ struct SSHConfigResolver {
     }
 
     private func checkIgnored(_ keyword: String, _ location: SSHConfigLocation) throws(SSHConfigError) {
-        let ignored = first(.ignoreUnknown).map { SSHConfigPatterns(list: $0, ignoresCase: true) }
+        let ignored = first(.ignoreUnknown).map { SSHConfigPatternList(list: $0, ignoresCase: true) }
         if ignored?.matches(keyword) == true { return }
         let fix = "correct it, or name it in an IgnoreUnknown line above"
         throw SSHConfigError(
@@ -162,8 +163,8 @@ struct SSHConfigResolver {
         }
     }
 
-    /// Returns whether one condition of a `Match` line is true for the server. Nil if Evenkeel cannot evaluate the
-    /// condition.
+    /// Returns whether one condition of a `AffectedArgument` line is true for the server. Nil if Evenkeel cannot
+    /// evaluate the condition.
     private func evaluate(_ kind: SSHMatchCriterion.Kind) throws(SSHConfigError) -> Bool? {
         switch kind {
         case .all: true
@@ -188,7 +189,7 @@ struct SSHConfigResolver {
     }
 
     /// True if `value` matches the patterns. An empty `value` matches only if the pattern is empty too (`isEmpty`).
-    private static func matches(_ value: String, _ patterns: SSHConfigPatterns, isEmpty: Bool) -> Bool {
+    private static func matches(_ value: String, _ patterns: SSHConfigPatternList, isEmpty: Bool) -> Bool {
         value.isEmpty ? isEmpty : patterns.matches(value)
     }
 

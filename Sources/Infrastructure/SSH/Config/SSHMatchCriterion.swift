@@ -7,21 +7,21 @@ struct SSHMatchCriterion: Sendable {
         /// `Match canonical`: matches only if the configuration files are read a second time. Unlike `final`, it does
         /// not cause that second pass.
         case canonical
-        case host(SSHConfigPatterns)
-        case originalHost(SSHConfigPatterns)
-        case user(SSHConfigPatterns)
-        case localUser(SSHConfigPatterns)
+        case host(SSHConfigPatternList)
+        case originalHost(SSHConfigPatternList)
+        case user(SSHConfigPatternList)
+        case localUser(SSHConfigPatternList)
         /// Matches if the command exits with 0.
         case exec(String)
         /// Matches if the computer that runs Evenkeel has an address in one of the networks.
         case localNetwork([String])
         /// Matches the value of `Tag`. An empty pattern matches if no tag is set.
-        case tagged(SSHConfigPatterns, isEmpty: Bool)
+        case tagged(SSHConfigPatternList, isEmpty: Bool)
         /// Matches the version of the installed `ssh`.
-        case version(SSHConfigPatterns)
-        case sessionType(SSHConfigPatterns)
+        case version(SSHConfigPatternList)
+        case sessionType(SSHConfigPatternList)
         /// Matches the remote command. An empty pattern matches if there is no command.
-        case command(SSHConfigPatterns, isEmpty: Bool)
+        case command(SSHConfigPatternList, isEmpty: Bool)
         /// A `Match` condition that Evenkeel does not know: either one from a later OpenSSH version, or a typing error.
         case unknown(String)
     }
@@ -67,16 +67,16 @@ struct SSHMatchCriterion: Sendable {
             throw ParseError(text: "Match \(name) has no value")
         }
         switch name {
-        case "host": return .host(SSHConfigPatterns(list: value, ignoresCase: true))
-        case "originalhost": return .originalHost(SSHConfigPatterns(list: value, ignoresCase: true))
-        case "user": return .user(SSHConfigPatterns(list: value))
-        case "localuser": return .localUser(SSHConfigPatterns(list: value))
+        case "host": return .host(SSHConfigPatternList(list: value, ignoresCase: true))
+        case "originalhost": return .originalHost(SSHConfigPatternList(list: value, ignoresCase: true))
+        case "user": return .user(SSHConfigPatternList(list: value))
+        case "localuser": return .localUser(SSHConfigPatternList(list: value))
         case "exec": return .exec(value)
         case "localnetwork": return .localNetwork(value.split(separator: ",").map(String.init))
-        case "tagged": return .tagged(SSHConfigPatterns(list: value), isEmpty: value.isEmpty)
-        case "version": return .version(SSHConfigPatterns(list: value))
-        case "sessiontype": return .sessionType(SSHConfigPatterns(list: value))
-        case "command": return .command(SSHConfigPatterns(list: value), isEmpty: value.isEmpty)
+        case "tagged": return .tagged(SSHConfigPatternList(list: value), isEmpty: value.isEmpty)
+        case "version": return .version(SSHConfigPatternList(list: value))
+        case "sessiontype": return .sessionType(SSHConfigPatternList(list: value))
+        case "command": return .command(SSHConfigPatternList(list: value), isEmpty: value.isEmpty)
         default: return .unknown(name)
         }
     }

@@ -2,7 +2,7 @@ import CLibSSH2
 import NIOCore
 
 /// Wraps the libssh2 calls for one open channel. Owns no memory: the session frees any channel that is still open.
-struct LibSSH2Channel: SessionChannel {
+struct LibSSH2Channel: SSHSessionChannel {
     let session: LibSSH2Session
     let raw: OpaquePointer
 

@@ -126,13 +126,13 @@ final class LibSSH2Session: SSHChannelProvider {
 
     var isAuthenticated: Bool { libssh2_userauth_authenticated(raw) != 0 }
 
-    func openChannel() -> NonBlockingResult<any SessionChannel> { openChannel("session") }
+    func openChannel() -> NonBlockingResult<any SSHSessionChannel> { openChannel("session") }
 
     /// Opens an SSH channel.
     ///
     /// - Parameter kind: the channel type. An unknown type can be used to test the connection: the server's refusal
     ///   shows that the server is alive.
-    func openChannel(_ kind: String) -> NonBlockingResult<any SessionChannel> {
+    func openChannel(_ kind: String) -> NonBlockingResult<any SSHSessionChannel> {
         let window = CUnsignedInt(2 * 1_024 * 1_024)
         let packet = CUnsignedInt(32_768)
         return opened(
@@ -140,11 +140,11 @@ final class LibSSH2Session: SSHChannelProvider {
         )
     }
 
-    func openConnection(host: String, port: Int) -> NonBlockingResult<any SessionChannel> {
+    func openConnection(host: String, port: Int) -> NonBlockingResult<any SSHSessionChannel> {
         opened(libssh2_channel_direct_tcpip_ex(raw, host, CInt(port), "127.0.0.1", 0))
     }
 
-    private func opened(_ channel: OpaquePointer?) -> NonBlockingResult<any SessionChannel> {
+    private func opened(_ channel: OpaquePointer?) -> NonBlockingResult<any SSHSessionChannel> {
         channel.map { .done(LibSSH2Channel(session: self, raw: $0)) } ?? lastErrorResult()
     }
 

@@ -132,7 +132,7 @@ final class SSHByteStream: SSHChannelOperation {
         }
     }
 
-    private func request(in channel: any SessionChannel) -> ChannelOpenResult {
+    private func request(in channel: any SSHSessionChannel) -> ChannelOpenResult {
         if !isFinished {
             switch start(in: channel) {
             case .wouldBlock: return .wouldBlock
@@ -152,7 +152,7 @@ final class SSHByteStream: SSHChannelOperation {
     }
 
     /// Starts the remote command, if this stream leads to a command and not to a forwarded TCP port.
-    private func start(in channel: any SessionChannel) -> NonBlockingResult<Void> {
+    private func start(in channel: any SSHSessionChannel) -> NonBlockingResult<Void> {
         switch destination {
         case .command(let line): channel.execute(line)
         case .address: .done(())
@@ -168,7 +168,7 @@ final class SSHByteStream: SSHChannelOperation {
         return true
     }
 
-    private func send(to channel: any SessionChannel) throws(LibSSH2Error) -> Bool {
+    private func send(to channel: any SSHSessionChannel) throws(LibSSH2Error) -> Bool {
         var moved = false
         while var first = outgoing.first {
             guard !channel.isCongested else { return moved }
@@ -194,7 +194,7 @@ final class SSHByteStream: SSHChannelOperation {
         return true
     }
 
-    private func receive(from channel: any SessionChannel) throws(LibSSH2Error) -> Bool {
+    private func receive(from channel: any SSHSessionChannel) throws(LibSSH2Error) -> Bool {
         var moved = false
         while !isPaused, !isFinished {
             guard let bytes = try channel.read(upTo: 65_536) else { break }
@@ -209,7 +209,7 @@ final class SSHByteStream: SSHChannelOperation {
 
     func dispose() -> Bool { stage.dispose() }
 
-    func takeClosedChannel() -> (any SessionChannel)? { nil }
+    func takeClosedChannel() -> (any SSHSessionChannel)? { nil }
 }
 
 extension SSHByteStream.Destination {

@@ -25,16 +25,16 @@ protocol SSHChannelOperation: AnyObject {
     /// Hands over the job's closed SSH channel to the session, instead of freeing it. Nil if the channel is not fully
     /// closed, or is not safe to keep. The session keeps one closed channel, because libssh2 answers keepalive requests
     /// only while it reads from a channel.
-    func takeClosedChannel() -> (any SessionChannel)?
+    func takeClosedChannel() -> (any SSHSessionChannel)?
 }
 
 /// The state of a job's SSH channel.
 enum SSHChannelState {
     case waiting
     case opening
-    case requesting(any SessionChannel)
-    case streaming(any SessionChannel)
-    case closing(any SessionChannel)
+    case requesting(any SSHSessionChannel)
+    case streaming(any SSHSessionChannel)
+    case closing(any SSHSessionChannel)
     case ended
 
     var isWaiting: Bool { if case .waiting = self { true } else { false } }

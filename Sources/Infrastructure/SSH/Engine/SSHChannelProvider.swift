@@ -11,9 +11,9 @@ protocol SSHChannelProvider: AnyObject {
     var hasReadBanner: Bool { get }
 
     /// Opens a channel for a command.
-    func openChannel() -> NonBlockingResult<any SessionChannel>
+    func openChannel() -> NonBlockingResult<any SSHSessionChannel>
     /// Opens a channel whose other end is a TCP connection from the server to this address.
-    func openConnection(host: String, port: Int) -> NonBlockingResult<any SessionChannel>
+    func openConnection(host: String, port: Int) -> NonBlockingResult<any SSHSessionChannel>
     /// Sends a disconnect message to the server.
     func disconnect()
 }
@@ -25,7 +25,7 @@ enum CommandOutputStream: CInt {
 }
 
 /// An open SSH channel. If the channel is not freed explicitly, its session frees it.
-protocol SessionChannel {
+protocol SSHSessionChannel {
     /// True if too many written bytes are waiting to be sent.
     var isCongested: Bool { get }
     /// Whether the server has ended its output and all of it was read.

@@ -14,7 +14,7 @@ final class SSHChannelScheduler {
     private var open: [any SSHChannelOperation] = []
     /// A closed channel that is kept for reading. libssh2 processes the session's own messages only while it reads from
     /// a channel. Without this channel, an idle connection would not answer the server's keepalive requests.
-    private var keptChannel: (any SessionChannel)?
+    private var keptChannel: (any SSHSessionChannel)?
     private var isPaused = false
 
     private static let maxRefusals = 6

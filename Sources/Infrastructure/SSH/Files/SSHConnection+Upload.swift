@@ -11,7 +11,7 @@ extension SSHConnection {
     /// - Parameter target: an absolute path, or a path relative to the login folder.
     /// - Throws: ``SSHError``, or `CancellationError`. A partial file may remain, except when the disk is full.
     package func upload(
-        _ file: UploadSourceFile,
+        _ file: LocalFileToUpload,
         to target: String,
         permissions: UInt32 = 0o644,
         options: SSHUploadOptions = SSHUploadOptions()
@@ -37,7 +37,7 @@ extension SSHConnection {
 /// An upload in progress.
 private struct FileUpload {
     let shell: RemoteShell
-    let file: UploadSourceFile
+    let file: LocalFileToUpload
     let options: SSHUploadOptions
 
     /// The timeout for commands that read or sync a whole file on the server.
@@ -150,9 +150,9 @@ private struct FileUpload {
     }
 
     private static func send(
-        _ file: UploadSourceFile,
+        _ file: LocalFileToUpload,
         from start: UInt64,
-        to input: RemoteShellInput,
+        to input: RemoteShellWriter,
         _ limiter: TransferRateLimiter
     ) async {
         var limiter = limiter

@@ -2,7 +2,7 @@
 import CLibSSH2
 import NIOCore
 
-struct ControlMasterChannel: SessionChannel {
+struct ControlMasterChannel: SSHSessionChannel {
     /// The size of the SSH flow-control window: how many unread bytes the server may send to Evenkeel.
     static let windowSize = 2 * 1_024 * 1_024
     static let maxPacketBytes = 32_768

@@ -36,9 +36,9 @@ final class ControlMasterSession: SSHChannelProvider {
 
     // MARK: Opening
 
-    func openChannel() -> NonBlockingResult<any SessionChannel> { open("session") { _ in } }
+    func openChannel() -> NonBlockingResult<any SSHSessionChannel> { open("session") { _ in } }
 
-    func openConnection(host: String, port: Int) -> NonBlockingResult<any SessionChannel> {
+    func openConnection(host: String, port: Int) -> NonBlockingResult<any SSHSessionChannel> {
         open("direct-tcpip") { message in
             message.writeSSHString(host)
             message.writeInteger(UInt32(port))
@@ -48,7 +48,8 @@ final class ControlMasterSession: SSHChannelProvider {
     }
 
     /// Opens a channel without blocking. The first call sends the request, and later calls check for the reply.
-    private func open(_ kind: String, _ details: (inout ByteBuffer) -> Void) -> NonBlockingResult<any SessionChannel> {
+    private func open(_ kind: String, _ details: (inout ByteBuffer) -> Void) -> NonBlockingResult<any SSHSessionChannel>
+    {
         receive()
         if let failure { return .failed(failure) }
         guard let opening else {

@@ -30,7 +30,7 @@ extension SSHConnection {
         _ files: OpenSSHTempFiles,
         _ keys: SSHLoginKeys,
         _ hostKeys: HostKeyPolicy
-    ) async throws -> NIOLoopBound<OpenSSHRelay> {
+    ) async throws -> NIOLoopBound<HostKeyCheckingRelay> {
         let (endpoint, loop, timeouts) = (route.endpoint, route.loop, route.timeouts)
         let agent = try await loop.submit { NIOLoopBound(EmbeddedSSHAgent(keys), eventLoop: loop) }.get()
         let (tried, identities) = try await loop.submit { (agent.value.triedCredentials, agent.value.keyFiles) }.get()
@@ -39,7 +39,7 @@ extension SSHConnection {
         let listener = try await EmbeddedSSHAgent.listen(agent, at: files.agentSocket, on: loop)
         defer { listener.close(promise: nil) }
         let relay = try await route.open { loop in
-            let relay = OpenSSHRelay(endpoint, on: loop) { key in
+            let relay = HostKeyCheckingRelay(endpoint, on: loop) { key in
                 // Skip Evenkeel's own check for a host certificate: the `ssh` program checks host certificates itself.
                 guard !key.type.hasSuffix(SSHUserCertificate.suffix) else { return }
                 try hostKeys.verify(key, of: endpoint)
@@ -65,7 +65,7 @@ extension SSHConnection {
     /// Connects to the control socket of `ssh`, which carries all channels. Closing this connection ends `ssh`.
     private static func open(
         _ master: String,
-        of relay: NIOLoopBound<OpenSSHRelay>
+        of relay: NIOLoopBound<HostKeyCheckingRelay>
     ) async throws -> SSHConnection {
         let loop = relay.eventLoop
         let engine = try await loop.flatSubmit {

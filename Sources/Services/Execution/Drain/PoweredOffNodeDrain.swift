@@ -43,7 +43,7 @@ package struct PoweredOffNodeDrain: Sendable {
             createdAt: time.now,
             waves: [Wave(number: 1, rounds: 1, nodes: [node.name], moves: [])],
             findings: [],
-            bounds: MinimumPlanCost(waves: 1, rounds: 1, evictions: 0)
+            bounds: PlanLowerBounds(waves: 1, rounds: 1, evictions: 0)
         )
         record = try RunMetadata(drainOf: node.name, plan, cluster: cluster, by: person, process: process, at: time.now)
     }
@@ -93,7 +93,7 @@ package struct PoweredOffNodeDrain: Sendable {
         if case .cordoned = try await backend.cordon(node: node.name, owner: record.startedBy) {
             try await write(.cordoned(node: node.name))
         }
-        let evacuation = DeadNodePodCleanup(of: node.name, owner: record.startedBy, control: control, time: time)
+        let evacuation = PoweredOffNodePodCleanup(of: node.name, owner: record.startedBy, control: control, time: time)
         guard let pods = try await evacuation.run(while: shouldContinue) else { throw await makeStopError() }
         for pod in pods { try await write(.podGone(node: node.name, pod: pod.id, uid: pod.uid)) }
         try await write(.evacuated(node: node.name))

@@ -45,7 +45,7 @@ extension RunExecutor {
             let outcome = try await control.acquireLease(holder: setup.holder, duration: setup.leaseDuration)
             guard case .heldBy(let holder, let renewed) = outcome else { return await readToken() }
             guard setup.takesOver, time.now < end else {
-                throw ExecutionError.leaseHeld(by: holder, renewed: renewed)
+                throw FatalRunError.leaseHeld(by: holder, renewed: renewed)
             }
             try await time.sleep(until: time.now + .seconds(2))
         }
@@ -108,7 +108,7 @@ extension RunExecutor {
             do {
                 let requestedAt = time.now
                 let outcome = try await control.acquireLease(holder: setup.holder, duration: setup.leaseDuration)
-                if case .heldBy(let holder, _) = outcome { enqueue(.failed(ExecutionError.leaseLost(to: holder))) }
+                if case .heldBy(let holder, _) = outcome { enqueue(.failed(FatalRunError.leaseLost(to: holder))) }
                 (unreachableSince, leaseConfirmedAt) = (nil, max(leaseConfirmedAt, requestedAt))
             } catch is CancellationError {
                 throw CancellationError()

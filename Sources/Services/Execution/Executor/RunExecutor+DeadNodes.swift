@@ -15,7 +15,7 @@ extension RunExecutor {
             if let member = try await deadNodes.removeMember(of: node) {
                 try await recordEvent(.etcdMemberRemoved(node: node, member: member))
             }
-            let evacuation = DeadNodePodCleanup(of: node, owner: setup.run.id, control: deadNodes, time: time)
+            let evacuation = PoweredOffNodePodCleanup(of: node, owner: setup.run.id, control: deadNodes, time: time)
             guard let pods = try await evacuation.run(while: { stateMachine.isEvacuating(node) }) else { return [] }
             return pods.map { .podGone(node: node, pod: $0.id, uid: $0.uid) } + [.evacuated(node: node)]
         } catch ClusterAPIError.unexpected(let reason) {

@@ -293,7 +293,7 @@ extension RunExecutor {
             return []
         } catch is StepSupersededError {
             return try await handleLargerToken(on: node)
-        } catch let error where error is CancellationError || error is ExecutionError || error is ClusterAPIError {
+        } catch let error where error is CancellationError || error is FatalRunError || error is ClusterAPIError {
             throw error
         } catch {
             return [.nodeFailed(node: node, phase: .inMaintenance, reason: "\(error)")]
@@ -384,7 +384,7 @@ extension RunExecutor {
             return notUndone(name, "it was ended before it had begun, or its machine does not answer")
         } catch let refusedError as PlaybookStepRefusedError {
             return refusedError.events
-        } catch let error where error is CancellationError || error is ExecutionError || error is ClusterAPIError {
+        } catch let error where error is CancellationError || error is FatalRunError || error is ClusterAPIError {
             throw error
         } catch {
             return notUndone(name, "\(error)")

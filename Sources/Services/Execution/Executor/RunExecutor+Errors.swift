@@ -23,7 +23,7 @@ extension RunExecutor {
             let outcome = await tryOrLog {
                 try await control.acquireLease(holder: setup.holder, duration: setup.leaseDuration)
             }
-            if case .heldBy(let holder, _) = outcome { return enqueue(.failed(ExecutionError.leaseLost(to: holder))) }
+            if case .heldBy(let holder, _) = outcome { return enqueue(.failed(FatalRunError.leaseLost(to: holder))) }
             enqueue(.outcome(consequences(of: error, for: effect), of: nil))
         }
         enqueue(.outcome([], of: effect))

@@ -25,7 +25,7 @@ extension RunExecutor {
             }
         } catch let refusedError as PlaybookStepRefusedError {
             return refusedError.events
-        } catch let error where error is CancellationError || error is ExecutionError {
+        } catch let error where error is CancellationError || error is FatalRunError {
             throw error
         } catch {
             return [.nodeFailed(node: node, phase: .pending, reason: "\(error)")]

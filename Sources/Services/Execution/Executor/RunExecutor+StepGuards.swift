@@ -52,7 +52,7 @@ extension RunExecutor {
     /// Confirms that the run still holds the Lease. While the API is unreachable, this method waits and no script
     /// starts. The reason is that another process may have taken the Lease, and may be working on the same node.
     ///
-    /// - Throws: `ExecutionError.leaseLost`, or `PlaybookStepRefusedError` if the run stops or skips the node in the
+    /// - Throws: `FatalRunError.leaseLost`, or `PlaybookStepRefusedError` if the run stops or skips the node in the
     ///   meantime.
     private func requireLease(on node: String) async throws {
         let wasSuspended = time.now.since(leaseConfirmedAt) > setup.leaseDuration
@@ -60,7 +60,7 @@ extension RunExecutor {
             let requestedAt = time.now
             do {
                 let outcome = try await control.acquireLease(holder: setup.holder, duration: setup.leaseDuration)
-                if case .heldBy(let holder, _) = outcome { throw ExecutionError.leaseLost(to: holder) }
+                if case .heldBy(let holder, _) = outcome { throw FatalRunError.leaseLost(to: holder) }
                 leaseConfirmedAt = requestedAt
             } catch ClusterAPIError.unreachable(let reason) {
                 try await wait(on: node, because: "the cluster's API does not answer: \(reason)", until: nil)
@@ -148,13 +148,13 @@ extension RunExecutor {
 
     /// Checks that the SSH address still leads to the machine of this node.
     ///
-    /// - Throws: `WrongMachineError`.
+    /// - Throws: `SSHAddressMismatchError`.
     func requireMachine(of node: String, at target: NodeSSHTarget) async throws -> MachineIdentity {
         let identity = try await shell.identity(of: target)
         guard let cluster = stateMachine.cluster?.snapshot, let liveNode = cluster.node(node) else { return identity }
         let isFresh = stateMachine.nodes[node]?.isUntouched ?? true
         if identity.isMachine(of: liveNode, in: cluster, sinceBoot: isFresh) { return identity }
-        throw WrongMachineError(
+        throw SSHAddressMismatchError(
             node: node,
             host: target.ssh.host,
             other: cluster.nodes.first { $0.bootID == identity.bootID }?.name
@@ -169,7 +169,7 @@ struct PlaybookStepRefusedError: Error {
 }
 
 /// The SSH address of a node leads to a machine that is not this node.
-struct WrongMachineError: Error, CustomStringConvertible {
+struct SSHAddressMismatchError: Error, CustomStringConvertible {
     var node: String
     var host: String
     /// The node that the SSH address actually leads to, if that machine is a node of this cluster.

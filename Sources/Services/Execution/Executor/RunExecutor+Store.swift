@@ -8,7 +8,7 @@ extension RunExecutor {
     /// Checks that the local journal is not older than the copy of the run's state in the cluster. Runs before any
     /// write to the cluster, even before the Lease is taken.
     ///
-    /// - Throws: `ExecutionError.takenOver` if another computer has continued this run, or `.journalTruncated` if this
+    /// - Throws: `FatalRunError.takenOver` if another computer has continued this run, or `.journalTruncated` if this
     ///   journal has lost entries.
     func refuseStaleJournal(_ past: [RecordedEvent]) async throws {
         guard let store, let stored = await tryOrLog({ try await store.loadRunState() }) else { return }
@@ -18,29 +18,29 @@ extension RunExecutor {
     private func rejectIfStale(_ stored: StoredRunState, _ past: [RecordedEvent]) async throws {
         if setup.takesOver { return }
         guard let state = tryOrLog({ try SharedRunState(text: stored.text) }) else {
-            throw ExecutionError.unreadableCopy
+            throw FatalRunError.unreadableCopy
         }
         if state.run.id == setup.run.id, !state.isWritten(by: setup.holder), try await state.isLatest(in: journal) {
             return
         }
         if state.endedRuns.contains(setup.run.id), !state.isWritten(by: setup.holder) {
-            throw ExecutionError.takenOver(by: "another machine, and has come to its end there", at: nil)
+            throw FatalRunError.takenOver(by: "another machine, and has come to its end there", at: nil)
         }
         guard state.run.id == setup.run.id else { return }
         guard state.isWritten(by: setup.holder) else {
-            throw ExecutionError.takenOver(by: state.user, at: state.savedAt)
+            throw FatalRunError.takenOver(by: state.user, at: state.savedAt)
         }
         // Each event is first written to the local journal, and then saved in the cluster with the same timestamp. So
         // the cluster's copy of the run state is never newer than a complete journal. If the copy is newer, the journal
         // has lost entries.
         guard past.contains(where: { $0.at >= state.savedAt }) else {
-            throw ExecutionError.journalTruncated(keptAt: state.savedAt)
+            throw FatalRunError.journalTruncated(keptAt: state.savedAt)
         }
     }
 
     /// Prepares to save copies of the run's state in the cluster.
     ///
-    /// - Throws: `ExecutionError.takenOver` if another computer has continued this run.
+    /// - Throws: `FatalRunError.takenOver` if another computer has continued this run.
     func openStore(_ past: [RecordedEvent]) async throws {
         guard let store else { return }
         do {

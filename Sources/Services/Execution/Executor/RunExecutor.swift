@@ -29,7 +29,7 @@ package actor RunExecutor {
 
     var stateMachine: RunStateMachine
     var healthSampler = WorkloadHealthSampler()
-    private var readiness = ReadinessTracker()
+    private var readiness = NodeReadyConditionTracker()
     var waitThrottle = WaitMessageThrottle()
     private var conditions: MaintenanceConditions
     /// A compact form of the run's events, which is stored in the cluster so that another computer can continue the
@@ -123,8 +123,8 @@ package actor RunExecutor {
 
     /// Executes the run until it ends or halts. If the journal already has events of this run, the run is resumed.
     ///
-    /// - Throws: `ExecutionError` if another run holds the Lease or the journal is outdated, and errors from the
-    ///   backend and the journal.
+    /// - Throws: `FatalRunError` if another run holds the Lease or the journal is outdated, and errors from the backend
+    ///   and the journal.
     package func run() async throws -> RunConclusion {
         let past = try await journal.events(of: setup.run.id)
         try await refuseStaleJournal(past)
@@ -143,7 +143,7 @@ package actor RunExecutor {
             let conclusion = try await drive()
             try await control.releaseLease(holder: setup.holder)
             return conclusion
-        } catch let error as ExecutionError {
+        } catch let error as FatalRunError {
             if case .takenOver = error { await tryOrLog { try await control.releaseLease(holder: setup.holder) } }
             throw error
         } catch let error as ClusterAPIError {

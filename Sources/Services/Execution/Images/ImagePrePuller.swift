@@ -12,7 +12,7 @@ import Synchronization
 /// to get the pod, because the scheduler prefers nodes that have the image.
 package final class ImagePrePuller: Sendable {
     /// The planned move of a pod to another node, where the pod is the only healthy pod of its workload.
-    struct SingletonPodMove: Hashable, Sendable {
+    struct OnlyHealthyPodMove: Hashable, Sendable {
         var workload: WorkloadID
         var from: String
         var to: String
@@ -20,7 +20,7 @@ package final class ImagePrePuller: Sendable {
 
     private struct State: Sendable {
         /// The moves whose images are still to be pulled, in the order of the plan.
-        var pending: [SingletonPodMove]
+        var pending: [OnlyHealthyPodMove]
         /// The nodes that are cordoned.
         var cordonedNodes: Set<String> = []
         var reportedSubjects: Set<String> = []
@@ -61,18 +61,18 @@ package final class ImagePrePuller: Sendable {
     package var isEmpty: Bool { state.withLock { $0.pending.isEmpty } }
 
     /// Returns the moves of pods that are the only healthy pod of their workload.
-    static func singleReplicaMoves(of plan: Plan, in cluster: Cluster) -> [SingletonPodMove] {
+    static func singleReplicaMoves(of plan: Plan, in cluster: Cluster) -> [OnlyHealthyPodMove] {
         var healthy: [WorkloadID: Int] = [:]
         for pod in cluster.pods where pod.isHealthy {
             if let workload = pod.workload { healthy[workload, default: 0] += 1 }
         }
-        var seen: Set<SingletonPodMove> = []
+        var seen: Set<OnlyHealthyPodMove> = []
         return plan.waves.flatMap(\.moves).compactMap { move in
             guard move.to != move.from, let pod = cluster.pod(move.pod), !pod.startsFirst else { return nil }
             guard let workload = pod.workload, workload.keepsReplicas, healthy[workload, default: 0] <= 1 else {
                 return nil
             }
-            let podMove = SingletonPodMove(workload: workload, from: move.from, to: move.to)
+            let podMove = OnlyHealthyPodMove(workload: workload, from: move.from, to: move.to)
             return seen.insert(podMove).inserted ? podMove : nil
         }
     }
@@ -111,7 +111,7 @@ package final class ImagePrePuller: Sendable {
         }
     }
 
-    private func takeNext() -> SingletonPodMove? {
+    private func takeNext() -> OnlyHealthyPodMove? {
         if Task.isCancelled { return nil }
         return state.withLock { state in
             guard let index = state.pending.firstIndex(where: { !state.cordonedNodes.contains($0.to) }) else {
@@ -121,7 +121,7 @@ package final class ImagePrePuller: Sendable {
         }
     }
 
-    private func prepare(_ podMove: SingletonPodMove) async {
+    private func prepare(_ podMove: OnlyHealthyPodMove) async {
         guard let target = targets[podMove.to],
             let images = await tryOrLog({ try await source.images(of: podMove.workload) })
         else {

@@ -11,7 +11,7 @@ struct MaintenanceConditions {
     private var refusals: [String: RefusedEviction] = [:]
     /// For each node: the estimated start time of its maintenance, as last written to its conditions.
     private var startTimes: [String: Instant] = [:]
-    private var shown: [String: [MaintenanceCondition]] = [:]
+    private var shown: [String: [MaintenanceNodeCondition]] = [:]
 
     private struct RefusedEviction {
         var uid: String
@@ -30,7 +30,7 @@ struct MaintenanceConditions {
     mutating func begin(with cluster: Cluster) {
         for node in cluster.nodes where node.hasMaintenanceConditions && !node.unschedulable && shown[node.name] == nil
         {
-            shown[node.name] = [MaintenanceCondition(.inMaintenance, "")]
+            shown[node.name] = [MaintenanceNodeCondition(.inMaintenance, "")]
         }
     }
 
@@ -42,7 +42,7 @@ struct MaintenanceConditions {
         _ event: RunEvent,
         at instant: Instant,
         in stateMachine: RunStateMachine
-    ) -> [String: [MaintenanceCondition]] {
+    ) -> [String: [MaintenanceNodeCondition]] {
         trackRefusals(event)
         let nodes: [String]
         if let node = event.node, !event.advancesSchedule {
@@ -51,7 +51,7 @@ struct MaintenanceConditions {
             estimateStartTimes(from: instant, in: stateMachine)
             nodes = Array(Set(stateMachine.nodes.keys).union(shown.keys))
         }
-        var changes: [String: [MaintenanceCondition]] = [:]
+        var changes: [String: [MaintenanceNodeCondition]] = [:]
         for node in nodes {
             let current = conditions(of: node, in: stateMachine)
             if current != shown[node, default: []] { changes[node] = current }
@@ -72,7 +72,7 @@ struct MaintenanceConditions {
         }
     }
 
-    private func conditions(of node: String, in stateMachine: RunStateMachine) -> [MaintenanceCondition] {
+    private func conditions(of node: String, in stateMachine: RunStateMachine) -> [MaintenanceNodeCondition] {
         guard let progress = stateMachine.nodes[node] else { return [] }
         guard progress.isCordoned else {
             return startTimes[node].map { [condition(.planned, "begins at about \($0.minute) or earlier")] } ?? []
@@ -91,15 +91,15 @@ struct MaintenanceConditions {
         }
     }
 
-    private func failed(while phase: NodePhase, _ reason: String) -> [MaintenanceCondition] {
+    private func failed(while phase: NodePhase, _ reason: String) -> [MaintenanceNodeCondition] {
         let isEmpty = [.inMaintenance, .verifying, .returning].contains(phase)
         return [condition(.inMaintenance, "the node stays cordoned: \(reason)")] + (isEmpty ? [drained] : [])
     }
 
-    private var drained: MaintenanceCondition { condition(.drained, "all pods that can move have left") }
+    private var drained: MaintenanceNodeCondition { condition(.drained, "all pods that can move have left") }
 
-    private func condition(_ kind: MaintenanceCondition.Kind, _ text: String) -> MaintenanceCondition {
-        MaintenanceCondition(kind, "\(text) (\(run))")
+    private func condition(_ kind: MaintenanceNodeCondition.Kind, _ text: String) -> MaintenanceNodeCondition {
+        MaintenanceNodeCondition(kind, "\(text) (\(run))")
     }
 
     /// Estimates for each of the next nodes the latest time at which its maintenance will start. Assumes that every

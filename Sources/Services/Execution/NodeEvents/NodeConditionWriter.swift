@@ -7,7 +7,7 @@ import Synchronization
 final class NodeConditionWriter: Sendable {
     private struct State: Sendable {
         /// The conditions that still have to be written, by node.
-        var due: [String: [MaintenanceCondition]] = [:]
+        var due: [String: [MaintenanceNodeCondition]] = [:]
         /// True if the cluster supports maintenance conditions. Nil until that was checked.
         var isSupported: Bool?
         /// True if no node conditions are written, because the feature is turned off or the user lacks the permission.
@@ -30,7 +30,7 @@ final class NodeConditionWriter: Sendable {
     ///
     /// - Returns: false if the conditions are not written, because the feature is turned off or the permission is
     ///   missing.
-    func enqueue(_ changes: [String: [MaintenanceCondition]]) -> Bool {
+    func enqueue(_ changes: [String: [MaintenanceNodeCondition]]) -> Bool {
         state.withLock { state in
             if state.isRefused { return false }
             state.due.merge(changes) { _, last in last }

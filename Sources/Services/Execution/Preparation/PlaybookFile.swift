@@ -7,7 +7,7 @@ package struct PlaybookFile: Sendable {
     /// The path, or the built-in name.
     package let name: String
     package let playbook: Playbook
-    /// The playbook with its includes, as the text of a ``ResolvedPlaybookText``.
+    /// The playbook with its includes, as the text of a ``PlaybookTextWithIncludes``.
     package let text: String
 
     /// Loads a playbook. A file takes precedence over a built-in playbook with the same name.
@@ -55,7 +55,7 @@ package struct PlaybookFile: Sendable {
         let resolved = try Playbook.resolve(file: name, text: text) { include in
             guard let folder else { return nil }
             let path = include.hasPrefix("/") ? include : "\(folder)/\(include)"
-            guard !UploadSourceFolder.exists(at: path), let data = try UserInputFile.contents(of: path) else {
+            guard !LocalFolderToUpload.exists(at: path), let data = try UserInputFile.contents(of: path) else {
                 return nil
             }
             return try TextFileDecoder.decode(data, of: path)
@@ -65,7 +65,7 @@ package struct PlaybookFile: Sendable {
 
     /// The text of the built-in playbook `name`, unless there is a file at `path`.
     package static func builtInText(_ path: String, named name: String) -> String? {
-        FileManager.default.fileExists(atPath: path) && !UploadSourceFolder.exists(at: path)
+        FileManager.default.fileExists(atPath: path) && !LocalFolderToUpload.exists(at: path)
             ? nil : PlaybookCatalog.text(named: name)
     }
 }

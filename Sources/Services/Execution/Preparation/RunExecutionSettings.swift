@@ -70,7 +70,7 @@ extension RunExecutionSettings {
 
 extension HealthGateNames {
     fileprivate init(_ gates: [HealthGateSettings]) {
-        func names(_ phase: HealthGateSettings.RunPhase) -> [String] {
+        func names(_ phase: HealthGateSettings.TimeOfCheck) -> [String] {
             gates.filter { $0.phases.contains(phase) }.map(\.name)
         }
         self.init(start: names(.start), waves: names(.waves), nodes: names(.nodes), end: names(.end))

@@ -30,7 +30,7 @@ package enum RunTakeover {
             throw UserError("\(state.run.id): this machine had it last: continue with `evenkeel resume`")
         }
         note("takes over \(state.run.id), which \(state.user) kept last at \(state.savedAt)")
-        try approve(LoadedPlan(of: state.run).plan)
+        try approve(PlanWithFileText(of: state.run).plan)
         try await journal.takeOver(state.run, events: state.replayEvents, from: state.ownershipID, until: state.savedAt)
     }
 
@@ -82,7 +82,7 @@ package enum RunTakeover {
         if let lock = try await backend.lock(), !lock.isExpired { return }
         guard let stored = await tryOrLog({ try await backend.store?.loadRunState() }) else { return }
         guard let left = tryOrLog({ try SharedRunState(text: stored.text) }) else {
-            throw ExecutionError.unreadableCopy
+            throw FatalRunError.unreadableCopy
         }
         if left.isOver { return }
         let out = cluster.nodes.filter { $0.unschedulable && $0.cordonOwner == left.run.id }.map(\.name)

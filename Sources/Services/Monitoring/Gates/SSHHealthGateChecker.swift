@@ -7,13 +7,13 @@ import SSH
 package struct SSHHealthGateChecker: Sendable {
     private static let commandTimeout: Duration = .seconds(60)
     private let shell: SSHNodeShell
-    private let tunnels: ProbeTunnels
+    private let tunnels: AvailabilityProbeSSHTunnels
     private let nodes: [String: NodeSSHTarget]
 
     package init(_ shell: SSHNodeShell, nodes: [String: NodeSSHTarget], authorities: String? = nil) {
         self.shell = shell
         self.nodes = nodes
-        tunnels = ProbeTunnels(shell, nodes: nodes, authorities: authorities)
+        tunnels = AvailabilityProbeSSHTunnels(shell, nodes: nodes, authorities: authorities)
     }
 
     package func shutdown() async throws { try await tunnels.shutdown() }
@@ -68,8 +68,9 @@ package struct SSHHealthGateChecker: Sendable {
         return "the command ended with \(end) on \(target.node): \(line)"
     }
 
-    private func probeSucceeds(_ target: ProbeSettings.ProbeMethod, from node: String) async throws -> Bool {
-        let probe = ProbeSettings(workload: "", name: "", target: target, timeout: .seconds(10))
+    private func probeSucceeds(_ target: AvailabilityProbeSettings.ProbeMethod, from node: String) async throws -> Bool
+    {
+        let probe = AvailabilityProbeSettings(workload: "", name: "", target: target, timeout: .seconds(10))
         return try await tunnels.run(probe, from: node) == .good
     }
 }

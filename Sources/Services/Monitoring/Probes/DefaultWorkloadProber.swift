@@ -15,7 +15,7 @@ package struct DefaultWorkloadProber: WorkloadProber {
     }
 
     private let httpOptions: HTTPOptions
-    private let tunnels: ProbeTunnels?
+    private let tunnels: AvailabilityProbeSSHTunnels?
     private let api: (@Sendable () async throws -> Bool)?
     private let failureLogger: ProbeFailureLogger
 
@@ -27,7 +27,7 @@ package struct DefaultWorkloadProber: WorkloadProber {
     ///   - api: returns whether the cluster's API is ready, and throws if the API does not answer.
     ///   - note: called once for each distinct reason why a probe fails.
     package init(
-        tunnels: ProbeTunnels? = nil,
+        tunnels: AvailabilityProbeSSHTunnels? = nil,
         authorities: String? = nil,
         api: (@Sendable () async throws -> Bool)? = nil,
         note: @escaping @Sendable (String) -> Void = { _ in }
@@ -42,7 +42,7 @@ package struct DefaultWorkloadProber: WorkloadProber {
         try await tunnels?.shutdown()
     }
 
-    package func runProbe(_ probe: ProbeSettings) async throws -> ProbeResult {
+    package func runProbe(_ probe: AvailabilityProbeSettings) async throws -> ProbeResult {
         if let node = probe.via {
             guard let tunnels, try await tunnels.isOpen(to: node) else { return .missed }
             return try await Self.measured { try await tunnels.run(probe, from: node) }
@@ -50,7 +50,7 @@ package struct DefaultWorkloadProber: WorkloadProber {
         return try await Self.measured { try await probeDirectly(probe) }
     }
 
-    private func probeDirectly(_ probe: ProbeSettings) async throws -> Outcome {
+    private func probeDirectly(_ probe: AvailabilityProbeSettings) async throws -> Outcome {
         do {
             switch probe.target {
             case .http(let url, let statuses, let body):
@@ -131,13 +131,13 @@ private final class ProbeFailureLogger: Sendable {
 
     init(note: @escaping @Sendable (String) -> Void) { self.note = note }
 
-    func log(_ probe: ProbeSettings, _ reason: String) {
+    func log(_ probe: AvailabilityProbeSettings, _ reason: String) {
         let line = "probe \(probe.workload) \(probe.name) fails: \(reason)"
         if logged.withLock({ $0.insert(line).inserted }) { note(line) }
     }
 }
 
-extension ProbeSettings {
+extension AvailabilityProbeSettings {
     /// The probe's target, for messages.
     fileprivate var targetName: String {
         switch target {

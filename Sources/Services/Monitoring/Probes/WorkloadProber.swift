@@ -6,11 +6,11 @@ package import Config
 package protocol WorkloadProber: Sendable {
     /// Runs the probe once. Throws only on cancellation. If a problem on the computer that runs Evenkeel prevents the
     /// probe, the result is `.missed`, not `.failed`.
-    func runProbe(_ probe: ProbeSettings) async throws -> ProbeResult
+    func runProbe(_ probe: AvailabilityProbeSettings) async throws -> ProbeResult
 }
 
 extension ProbeID {
-    package init(_ probe: ProbeSettings) {
+    package init(_ probe: AvailabilityProbeSettings) {
         self.init(workload: probe.workload, name: probe.name, source: probe.source, interval: probe.interval)
     }
 }

@@ -8,9 +8,9 @@ import Support
 /// Reads the past availability of workloads from Prometheus, with range queries.
 package struct PrometheusHistoryReader: Sendable {
     /// The queries from the settings. A query that fails is reported and skipped.
-    private let configuredProbes: [ProbeSettings]
+    private let configuredProbes: [AvailabilityProbeSettings]
     /// The queries from the command line. A query that fails is an error.
-    package var commandLineProbes: [ProbeSettings]
+    package var commandLineProbes: [AvailabilityProbeSettings]
     private let authorities: String?
     private let warn: @Sendable (String) -> Void
 
@@ -24,8 +24,8 @@ package struct PrometheusHistoryReader: Sendable {
     ///   - authorities: a file of CA certificates to trust in addition to the system's.
     ///   - warn: called with a message for each query that is skipped or has no data.
     package init(
-        configuredProbes: [ProbeSettings] = [],
-        commandLineProbes: [ProbeSettings] = [],
+        configuredProbes: [AvailabilityProbeSettings] = [],
+        commandLineProbes: [AvailabilityProbeSettings] = [],
         authorities: String? = nil,
         warn: @escaping @Sendable (String) -> Void = { _ in }
     ) {
@@ -49,7 +49,7 @@ package struct PrometheusHistoryReader: Sendable {
         return records
     }
 
-    private func record(_ probe: ProbeSettings, _ window: TimeRange) async throws -> ProbeMeasurements {
+    private func record(_ probe: AvailabilityProbeSettings, _ window: TimeRange) async throws -> ProbeMeasurements {
         guard case .prometheus(let query, let server, let threshold) = probe.target else {
             return ProbeMeasurements(ProbeID(probe), sources: [])
         }

@@ -8,7 +8,7 @@ import Support
 /// Runs the user's availability probes, and a built-in probe of the control plane, during a run or while Evenkeel
 /// watches the cluster.
 package struct AvailabilityProbeMonitor: Sendable {
-    private let runner: ProbeRunner
+    private let runner: AvailabilityProbeRunner
     private let prober: DefaultWorkloadProber
     private let file: HealthObservationDatabase
     private let note: @Sendable (String) -> Void
@@ -41,7 +41,7 @@ package struct AvailabilityProbeMonitor: Sendable {
             api: { try await backend.isReady() },
             note: { note("evenkeel: \($0)") }
         )
-        var controlPlaneProbe = ProbeSettings.controlPlane
+        var controlPlaneProbe = AvailabilityProbeSettings.controlPlane
         // The results of the control plane probe are normally recorded under a workload name in a Kubernetes namespace.
         // A cluster whose data store is neither etcd nor dqlite has no such namespace. Use the cluster's name instead.
         if ![Cluster.etcd, Cluster.dqlite].contains(cluster.datastore) {
@@ -56,14 +56,14 @@ package struct AvailabilityProbeMonitor: Sendable {
     }
 
     private init(
-        _ probes: [ProbeSettings],
+        _ probes: [AvailabilityProbeSettings],
         _ prober: DefaultWorkloadProber,
         _ file: HealthObservationDatabase,
         _ note: @escaping @Sendable (String) -> Void
     ) {
         (self.prober, self.file, self.note) = (prober, file, note)
         count = probes.count - 1
-        runner = ProbeRunner(probes, prober: prober, log: file, time: MonotonicWallClock())
+        runner = AvailabilityProbeRunner(probes, prober: prober, log: file, time: MonotonicWallClock())
     }
 
     private static func openTunnels(
@@ -71,10 +71,10 @@ package struct AvailabilityProbeMonitor: Sendable {
         _ settings: Settings,
         _ access: SSHAccessResolver,
         _ cluster: Cluster
-    ) async throws -> ProbeTunnels {
+    ) async throws -> AvailabilityProbeSSHTunnels {
         var access = access
         let targets = try access.targets(of: names, in: cluster, for: "probes")
-        return ProbeTunnels(try await access.makeShell(), nodes: targets, authorities: settings.ca)
+        return AvailabilityProbeSSHTunnels(try await access.makeShell(), nodes: targets, authorities: settings.ca)
     }
 
     /// Runs the probes until the task is cancelled.

@@ -7,7 +7,7 @@ struct HealthWatcherState {
     /// The current health of the cluster's workloads, PDBs and nodes. Nil while the cluster cannot be watched.
     private var counts: ClusterHealthTracker?
     /// The last recorded observation of each workload, PDB and node.
-    private var written: [HealthObservation.WorkloadPDBOrNode: HealthObservation]
+    private var written: [HealthObservation.ObservedObject: HealthObservation]
     private var pending: [HealthObservation] = []
     /// The latest wall-clock time that the watcher has seen. New observations never get an earlier timestamp. So if the
     /// clock is set back, new observations cannot contradict the records that are already written.
@@ -125,7 +125,7 @@ struct HealthWatcherState {
     }
 
     private mutating func record(
-        _ readings: [WorkloadPDBOrNodeHealth],
+        _ readings: [ClusterObjectHealth],
         at instant: Instant,
         includesUnchanged: Bool = false
     ) {
@@ -153,10 +153,10 @@ struct HealthWatcherState {
 extension HealthObservation {
     /// Converts a health reading to the observations that are stored in the log. A node gets two observations: whether
     /// it is Ready, and whether it is schedulable.
-    fileprivate static func all(of reading: WorkloadPDBOrNodeHealth, at instant: Instant) -> [HealthObservation] {
+    fileprivate static func all(of reading: ClusterObjectHealth, at instant: Instant) -> [HealthObservation] {
         let seen = HealthObservation(
             at: instant,
-            subject: WorkloadPDBOrNode(reading.subject),
+            subject: ObservedObject(reading.subject),
             healthy: reading.healthy,
             wanted: reading.wanted,
             workloads: reading.workloads,
@@ -178,8 +178,8 @@ extension HealthObservation {
     }
 }
 
-extension HealthObservation.WorkloadPDBOrNode {
-    init(_ subject: WorkloadPDBOrNodeHealth.WorkloadPDBOrNode) {
+extension HealthObservation.ObservedObject {
+    init(_ subject: ClusterObjectHealth.ObjectID) {
         switch subject {
         case .workload(let id): self = .workload(id)
         case .budget(let id): self = .budget(id)

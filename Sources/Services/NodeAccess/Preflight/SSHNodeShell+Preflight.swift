@@ -100,7 +100,7 @@ extension SSHNodeShell {
         // Skip the test upload if there are no preflight scripts and this check is part of a run (`keepsUploads`). The
         // run uploads the files next anyway, and stops if a file is missing.
         if job.checks.isEmpty, job.keepsUploads { return }
-        let links: UploadPreviewFolder?
+        let links: PreflightFilesFolder?
         do { links = try await makeUploadPreview(for: job) } catch let problem as UploadError {
             let text = redacted("a file of the playbook cannot be sent: \(problem)")
             return result.add(

@@ -5,7 +5,7 @@ import SSH
 /// A temporary folder on a node. In this folder, preflight scripts can inspect the files that the playbook steps will
 /// install later. Each file appears as a symbolic link under its future path: for example, `/etc/app.conf` appears as
 /// `FOLDER/etc/app.conf`.
-struct UploadPreviewFolder {
+struct PreflightFilesFolder {
     var folder: String
     /// The files that were newly uploaded to the node for the checks. Paths are relative to the login user's home
     /// folder.
@@ -22,7 +22,7 @@ extension SSHNodeShell {
     ///
     /// - Returns: nil if the job has no files or no preflight scripts.
     /// - Throws: ``UploadError`` for a file that is missing locally or does not fit on the node.
-    func makeUploadPreview(for job: NodePreflightChecks) async throws -> UploadPreviewFolder? {
+    func makeUploadPreview(for job: NodePreflightChecks) async throws -> PreflightFilesFolder? {
         var links: [String: String] = [:]
         var sent: [String] = []
         do {
@@ -44,12 +44,12 @@ extension SSHNodeShell {
             }
         } catch let error where error is UploadError || (error as? SSHError)?.isFileError == true {
             if !sent.isEmpty {
-                try await remove(UploadPreviewFolder(folder: "", uploadedPaths: sent), of: job)
+                try await remove(PreflightFilesFolder(folder: "", uploadedPaths: sent), of: job)
             }
             throw UploadError("\(error)")
         }
         return links.isEmpty
-            ? nil : UploadPreviewFolder(folder: try await link(links, on: job.target), uploadedPaths: sent)
+            ? nil : PreflightFilesFolder(folder: try await link(links, on: job.target), uploadedPaths: sent)
     }
 
     /// Creates a temporary folder on the node, with a symbolic link for each file.
@@ -73,7 +73,7 @@ extension SSHNodeShell {
         return folder
     }
 
-    func remove(_ preview: UploadPreviewFolder, of job: NodePreflightChecks) async throws {
+    func remove(_ preview: PreflightFilesFolder, of job: NodePreflightChecks) async throws {
         let paths = [preview.folder].filter { !$0.isEmpty } + (job.keepsUploads ? [] : preview.uploadedPaths)
         // Remove the staging folders only if they are empty. `rmdir` fails for a folder that still has uploaded files,
         // and that failure is ignored.

@@ -39,11 +39,11 @@ package struct DeadMachineController: Sendable {
     private static let day = Duration.seconds(86_400)
 
     private let settings: DeadMachineSettings
-    private let actions: any DeadMachineHandler
+    private let actions: any DeadMachineOperations
     private let time: any WallClock
     private var record = PersistedState()
 
-    package init(_ settings: DeadMachineSettings, _ actions: any DeadMachineHandler, time: any WallClock) {
+    package init(_ settings: DeadMachineSettings, _ actions: any DeadMachineOperations, time: any WallClock) {
         (self.settings, self.actions, self.time) = (settings, actions, time)
     }
 

@@ -8,10 +8,10 @@ import Support
 
 /// Executes scheduled maintenance by running Evenkeel commands as child processes. So a scheduled run works exactly
 /// like a run that a user starts.
-package struct MaintenanceCommandRunner: ScheduledMaintenanceActions {
+package struct MaintenanceCommandRunner: MaintenanceSchedulerOperations {
     package typealias EntryLoader = @Sendable () async throws -> [ScheduledMaintenance]
 
-    package let program: AgentCommandRunner
+    package let program: EvenkeelSubprocessRunner
     package let context: any ScheduledMaintenanceContext
     private let readEntries: EntryLoader
 
@@ -22,7 +22,7 @@ package struct MaintenanceCommandRunner: ScheduledMaintenanceActions {
     /// - Parameter entries: loads the current list of scheduled maintenances. It is called again each time the list is
     ///   needed.
     package init(
-        _ program: AgentCommandRunner,
+        _ program: EvenkeelSubprocessRunner,
         _ context: any ScheduledMaintenanceContext,
         entries: @escaping EntryLoader
     ) {
@@ -80,7 +80,7 @@ package struct MaintenanceCommandRunner: ScheduledMaintenanceActions {
     /// Finds the scheduled maintenance that started a run, for older Evenkeel versions that did not record it. Compares
     /// the run's plan with the saved plan files. A newly started pod has no plan files, so it compares the playbooks
     /// instead.
-    private func entry(ofOlderRun run: RunResumeData) async throws -> ScheduledMaintenance? {
+    private func entry(ofOlderRun run: LastRunWithInputs) async throws -> ScheduledMaintenance? {
         try await entries().first { entry in
             guard run.isLocal else { return try usesPlaybook(run, playbookOf: entry) }
             return FileManager.default.contents(atPath: planFile(of: entry)) == Data(run.plan.utf8)
@@ -89,14 +89,14 @@ package struct MaintenanceCommandRunner: ScheduledMaintenanceActions {
 
     package func isCurrent(_ summary: UnattendedRunSummary, for entry: ScheduledMaintenance) async throws -> Bool {
         guard let run = try await context.lastRun(), run.summary.id == summary.id else { return false }
-        let selector = try LoadedPlan(text: run.plan, named: summary.id).plan.request.selector
+        let selector = try PlanWithFileText(text: run.plan, named: summary.id).plan.request.selector
         return try usesPlaybook(run, playbookOf: entry)
             && selector == entry.entry.selector.flatMap { LabelSelector(text: $0) } ?? LabelSelector()
     }
 
     /// True if the run has the same playbook and inputs as the scheduled maintenance `entry`. File paths may differ,
     /// because a plan makes them absolute.
-    private func usesPlaybook(_ run: RunResumeData, playbookOf entry: ScheduledMaintenance) throws -> Bool {
+    private func usesPlaybook(_ run: LastRunWithInputs, playbookOf entry: ScheduledMaintenance) throws -> Bool {
         let current = try playbook(of: entry)
         guard let planned = run.playbook, planned.text == current.text, planned.inputs.count == current.inputs.count
         else { return false }

@@ -4,7 +4,7 @@ import Support
 
 /// Decides what the maintenance scheduler does with an unfinished run, such as resuming or aborting the run.
 extension MaintenanceScheduler {
-    enum UnfinishedRunResult {
+    enum UnfinishedRunDecision {
         /// The scheduler has tried to resume or abort the unfinished run. The scheduler must now read the state again,
         /// because more maintenance may be due.
         case acted
@@ -41,7 +41,7 @@ extension MaintenanceScheduler {
         try actions.clearPauseRequest()
     }
 
-    mutating func handle(_ run: UnattendedRunSummary) async throws -> UnfinishedRunResult {
+    mutating func handle(_ run: UnattendedRunSummary) async throws -> UnfinishedRunDecision {
         guard case .stopped(var stop) = run.state else {
             return blockDueEntries(because: "another run is at work: \(run.id)")
         }
@@ -85,7 +85,7 @@ extension MaintenanceScheduler {
         _ stop: UnattendedRunSummary.StopCause,
         _ name: String,
         _ entry: ScheduledMaintenance?
-    ) async throws -> UnfinishedRunResult {
+    ) async throws -> UnfinishedRunDecision {
         if stop == .window, entry == nil, !areEntriesStale { return waitForPerson(run, stop) }
         guard stop != .window || entry.map(isDue) == true, record.retry.allowsRetry(at: time.now) else {
             let text =
@@ -100,8 +100,10 @@ extension MaintenanceScheduler {
         return .acted
     }
 
-    private mutating func tryDiscard(_ run: UnattendedRunSummary, as reason: String) async throws -> UnfinishedRunResult
-    {
+    private mutating func tryDiscard(
+        _ run: UnattendedRunSummary,
+        as reason: String
+    ) async throws -> UnfinishedRunDecision {
         guard record.retry.allowsRetry(at: time.now) else {
             return blockDueEntries(because: "\(run.id) cannot be given up")
         }
@@ -129,7 +131,7 @@ extension MaintenanceScheduler {
     private mutating func waitForPerson(
         _ run: UnattendedRunSummary,
         _ stop: UnattendedRunSummary.StopCause
-    ) -> UnfinishedRunResult {
+    ) -> UnfinishedRunDecision {
         let reason = record.pause.map { "it was paused by \($0.who)" } ?? run.reason
         let option = run.isOnlyInCluster ? " --from-cluster" : ""
         let text =
@@ -145,7 +147,7 @@ extension MaintenanceScheduler {
     /// Records why the scheduled maintenances that are due cannot start. They stay due, and start later in the same
     /// maintenance window if the cause goes away.
     @discardableResult
-    mutating func blockDueEntries(because text: String, isPause: Bool = false) -> UnfinishedRunResult {
+    mutating func blockDueEntries(because text: String, isPause: Bool = false) -> UnfinishedRunDecision {
         for entry in entries where isDue(entry) {
             record.open?[entry.name]?.problem = text
             record.open?[entry.name]?.isPaused = isPause

@@ -18,7 +18,7 @@ package struct MaintenanceScheduler: Sendable {
     /// The name that a notification shows if it is not about one specific scheduled maintenance.
     static let generalNoticeName = "unattended maintenance"
 
-    let actions: any ScheduledMaintenanceActions
+    let actions: any MaintenanceSchedulerOperations
     let time: any WallClock
     var record = UnattendedMaintenanceState()
     private var isLoaded = false
@@ -37,7 +37,7 @@ package struct MaintenanceScheduler: Sendable {
     /// Creates the scheduler.
     ///
     /// - Parameter time: the clock to use. When the system clock is set, this clock must show the new time.
-    package init(_ actions: any ScheduledMaintenanceActions, time: any WallClock) {
+    package init(_ actions: any MaintenanceSchedulerOperations, time: any WallClock) {
         (self.actions, self.time) = (actions, time)
     }
 

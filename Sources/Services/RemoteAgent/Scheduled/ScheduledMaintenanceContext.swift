@@ -5,7 +5,7 @@ package import Planning
 import Support
 
 /// The cluster's last run, with the data that ``MaintenanceCommandRunner`` needs to resume it.
-package struct RunResumeData: Sendable {
+package struct LastRunWithInputs: Sendable {
     package var summary: UnattendedRunSummary
     package var playbook: EmbeddedPlaybook?
     /// The text of the run's plan file.
@@ -26,7 +26,7 @@ package protocol ScheduledMaintenanceContext: HookNotificationSender {
     func settings() throws -> Settings
     /// Returns the digest that identifies the playbook. See ``Planning/EmbeddedPlaybook/digest``.
     func digest(of playbook: EmbeddedPlaybook) -> String
-    func lastRun() async throws -> RunResumeData?
+    func lastRun() async throws -> LastRunWithInputs?
     /// Reads a state file of the scheduler from the state folder. If Evenkeel runs in a newly started pod, reads the
     /// copy in the cluster instead.
     ///

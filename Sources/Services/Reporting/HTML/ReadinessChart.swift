@@ -49,7 +49,7 @@ struct ReadinessChart {
 
     /// Returns the time range that the chart shows. The range begins shortly before the workload was first degraded,
     /// and ends shortly after it was last degraded.
-    private func degradedInterval(_ pieces: [ConstantReadinessInterval]) -> TimeRange? {
+    private func degradedInterval(_ pieces: [WorkloadReadinessPeriod]) -> TimeRange? {
         let bad = pieces.filter(\.isDegraded)
         guard let first = bad.first?.interval.start, let last = bad.last?.interval.end else { return nil }
         let margin = max(.seconds(15), last.since(first) / 8)
@@ -74,7 +74,7 @@ struct ReadinessChart {
 
     /// Draws one time segment of the chart as a block. The block is grey if the workload was not observed, and red if
     /// it was down. Otherwise its height shows the number of healthy pods.
-    private func block(_ piece: ConstantReadinessInterval, _ axis: TimeAxis, _ maxCount: Int) -> HTMLMarkup {
+    private func block(_ piece: WorkloadReadinessPeriod, _ axis: TimeAxis, _ maxCount: Int) -> HTMLMarkup {
         let x = axis.x(piece.interval.start)
         let width = max(piece.isDegraded ? 3 : 1, axis.x(piece.interval.end) - x)
         let top = piece.isDown ? Self.top : piece.healthy.map { y($0, maxCount) } ?? Self.top

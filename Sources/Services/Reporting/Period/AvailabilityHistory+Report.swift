@@ -123,10 +123,10 @@ extension AvailabilityHistory {
         if case .workloads = focus { knownNodes.compactMap { node($0, in: window) } } else { listed }
     }
 
-    private func changes(_ nodes: [AvailabilityReport.Node]) -> AvailabilityReport.MaintenanceCounts {
+    private func changes(_ nodes: [AvailabilityReport.Node]) -> AvailabilityReport.NodeMaintenanceCounts {
         let maintenanceCount = nodes.reduce(0) { $0 + $1.maintenanceCount }
         let failed = nodes.reduce(0) { $0 + $1.failed }
-        return AvailabilityReport.MaintenanceCounts(
+        return AvailabilityReport.NodeMaintenanceCounts(
             maintenances: maintenanceCount,
             failed: failed,
             failureRate: maintenanceCount > 0 ? Double(failed) / Double(maintenanceCount) : nil

@@ -25,11 +25,11 @@ extension AvailabilityReport {
         /// The nodes that the user selected for the run, but that were skipped.
         package var skippedNodes: [SkippedNodeEntry]
         /// Every node that turned NotReady during the run; absent if none did.
-        package var nodesNotReady: [NotReadyPeriod]?
+        package var nodesNotReady: [NodeNotReadyPeriod]?
         /// The nodes that are back in service, but have not yet shown that they can start a pod. Nil if there are none.
         package var nodesUnproven: [String]?
         /// The lines that playbook steps wrote for the report. Nil if there are none.
-        package var notices: [PlaybookStepNotice]?
+        package var notices: [PlaybookStepReportNote]?
         package var evictions: Int
         package var refusals: Int
         /// The total number of retries of playbook steps in the run.
@@ -110,7 +110,9 @@ extension AnalyzedRun {
     ) -> AvailabilityReport.Run {
         let moves = events.filter { focus.includes($0.event, owners) }
         let evicted = SingleRunReport.evictions(moves)
-        let notices = PlaybookStepNotice.all(in: events.filter { $0.event.node.map(focus.includes(node:)) ?? false })
+        let notices = PlaybookStepReportNote.all(
+            in: events.filter { $0.event.node.map(focus.includes(node:)) ?? false }
+        )
         return AvailabilityReport.Run(
             id: run.id,
             purpose: isManualDrain
@@ -141,8 +143,8 @@ extension AnalyzedRun {
         )
     }
 
-    func nodesNotReady(about focus: ReportScope) -> [NotReadyPeriod]? {
-        let periods = NotReadyPeriod.all(in: events, until: window.interval.end)
+    func nodesNotReady(about focus: ReportScope) -> [NodeNotReadyPeriod]? {
+        let periods = NodeNotReadyPeriod.all(in: events, until: window.interval.end)
             .filter { focus.includes(node: $0.node) }
         return periods.isEmpty ? nil : periods
     }

@@ -13,7 +13,7 @@ package struct AvailabilityReport: Hashable, Sendable, Codable {
     /// The availability figures, summed over all workloads. If the report covers only one node, the figures of that
     /// node.
     package var totals: AvailabilityStatistics
-    package var changes: MaintenanceCounts
+    package var changes: NodeMaintenanceCounts
     package var observation: MonitoringCoverage
     /// The number of runs that were started but later removed from the journal. Nil if there are none.
     package var missingRuns: Int?
@@ -38,7 +38,7 @@ package struct AvailabilityReport: Hashable, Sendable, Codable {
     package struct PreviousPeriod: Hashable, Sendable, Codable {
         package var period: Period
         package var totals: AvailabilityStatistics
-        package var changes: MaintenanceCounts
+        package var changes: NodeMaintenanceCounts
     }
 
     package struct Period: Hashable, Sendable, Codable {
@@ -50,7 +50,7 @@ package struct AvailabilityReport: Hashable, Sendable, Codable {
     }
 
     /// The number of node maintenances, and how many of them failed.
-    package struct MaintenanceCounts: Hashable, Sendable, Codable {
+    package struct NodeMaintenanceCounts: Hashable, Sendable, Codable {
         /// The number of times that a run took a node out of service.
         package var maintenances: Int
         /// The number of maintenances in which the node failed.

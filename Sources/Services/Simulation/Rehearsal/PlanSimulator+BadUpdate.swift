@@ -1,5 +1,5 @@
 /// The result of simulating an update that breaks every node, such as a bad image or package.
-package struct BrokenUpdateOutcome: Sendable, Hashable, Encodable {
+package struct BadUpdateBlastRadius: Sendable, Hashable, Encodable {
     package var runs: Int
     /// The number of nodes that are out of service when the bad update has stopped the run. This is the median over all
     /// simulated runs. The next property, `worst`, is the maximum.
@@ -17,14 +17,14 @@ package struct BrokenUpdateOutcome: Sendable, Hashable, Encodable {
 
 extension PlanSimulator {
     /// Simulates runs in which no node is Ready after its maintenance.
-    package func simulateBadUpdate(runs count: Int) async -> BrokenUpdateOutcome {
+    package func simulateBadUpdate(runs count: Int) async -> BadUpdateBlastRadius {
         progress.begin("simulating an update that is bad for every node", of: count)
         var bad = self
         bad.conditions.rates = .none
         bad.conditions.rates.badUpdate = 1
         let results = await bad.simulateRuns(count)
         let broken = results.map(\.brokenNodeCount).sorted()
-        return BrokenUpdateOutcome(
+        return BadUpdateBlastRadius(
             runs: count,
             median: broken[broken.count / 2],
             worst: broken.last ?? 0,

@@ -60,11 +60,11 @@ package struct PlanSimulator: Sendable {
         until lastWave: Int? = nil
     ) -> (night: SimulatedRun, record: SimulatedRunBackend.JournalContents) {
         let random = KeyedRandomGenerator(seed: seed &+ UInt64(number) &* 0x1_0000_0001)
-        return simulate(SimulationScenario(input, conditions, random), number, until: lastWave)
+        return simulate(SimulatedRunRandomValues(input, conditions, random), number, until: lastWave)
     }
 
     private func simulate(
-        _ times: SimulationScenario,
+        _ times: SimulatedRunRandomValues,
         _ number: Int,
         until lastWave: Int? = nil
     ) -> (night: SimulatedRun, record: SimulatedRunBackend.JournalContents) {
@@ -117,7 +117,7 @@ extension PlanSimulator {
     /// each node as the failing node, at each of the cordons. If there are more than `maxCases` combinations, simulates
     /// an evenly spaced sample.
     package func simulateNodeFailures(maxCases: Int) async -> NodeFailureAnalysis {
-        let faultless = SimulationScenario(
+        let faultless = SimulatedRunRandomValues(
             input,
             SimulationParameters(times: conditions.times, rates: .none),
             KeyedRandomGenerator(seed: seed)

@@ -5,12 +5,12 @@ package import ClusterModel
 /// There is no preemption, and API calls take no time.
 package struct SimulatedCluster: Sendable {
     package let input: SimulationInput
-    package let times: SimulationScenario
+    package let times: SimulatedRunRandomValues
     var clock = SimulationEventQueue()
     var placement: SimulatedPodPlacement
     var nodes: SimulatedNodeStates
     var faults = SimulatedMachineFaults()
-    var downtime: SimulatedOutages
+    var downtime: SimulatedWorkloadOutages
     /// The changes that the watch has not delivered yet.
     var changes: [ClusterChange] = []
 
@@ -35,12 +35,12 @@ package struct SimulatedCluster: Sendable {
     /// If a replacement pod fits on no node, scheduling is tried again after this many seconds.
     private static let schedulingRetrySeconds = 10.0
 
-    package init(_ input: SimulationInput, _ times: SimulationScenario) {
+    package init(_ input: SimulationInput, _ times: SimulatedRunRandomValues) {
         self.input = input
         self.times = times
         placement = SimulatedPodPlacement(input)
         nodes = SimulatedNodeStates(input.cluster.nodes)
-        downtime = SimulatedOutages(workloads: input.replicas.count)
+        downtime = SimulatedWorkloadOutages(workloads: input.replicas.count)
         moveCounts = Array(repeating: 0, count: input.pods.count)
         currentPods = input.pods
         budgets = input.budgets

@@ -25,7 +25,7 @@ package struct SimulationInput: Sendable {
     /// For each distinct set of node constraints, such as a node selector and tolerations: whether each node satisfies
     /// the set. Capacity and other pods are ignored.
     private(set) var masks: [[Bool]] = []
-    private(set) var neighbours = SchedulingPeerIndex()
+    private(set) var neighbours = PodsAffectingSchedulingIndex()
     /// The number of pods of each workload. Indexed by workload.
     package private(set) var replicas: [Int] = []
     /// The `NAMESPACE/NAME` of each workload. Indexed by workload.
@@ -60,7 +60,7 @@ package struct SimulationInput: Sendable {
         capacity = cluster.nodes.map { Self.amounts($0.allocatable, resources) }
         var workloads: [String: Int] = [:]
         var masksByRules: [PodPlacementConstraints: Int] = [:]
-        let images = ImageNodeRequirementsFinder(cluster)
+        let images = ContainerImageRequirementsFinder(cluster)
         // Count all pods that each PDB selects. This includes DaemonSet pods, although they are never evicted.
         var selected = Array(repeating: 0, count: cluster.budgets.count)
         let budgetsAndTemplates = zip(Self.budgets(in: cluster), cluster.templateNumbers)
@@ -119,7 +119,7 @@ package struct SimulationInput: Sendable {
         replicas.append(0)
     }
 
-    private mutating func add(_ service: NonEvictedService) {
+    private mutating func add(_ service: NonEvictedWorkload) {
         guard let node = service.pod.node.flatMap({ nodeNumbers[$0] }) else { return }
         var pod = service.pod
         pod.workload = service.workload
@@ -140,7 +140,7 @@ private struct PodPlacementConstraints: Hashable {
     /// The only node on which the pod may run, if it is bound to one.
     private var requiredNode: String?
 
-    init(of pod: Pod, needing images: ImageNodeRequirements, in cluster: Cluster) {
+    init(of pod: Pod, needing images: ContainerImageRequirements, in cluster: Cluster) {
         let volumes = pod.claims.isEmpty ? [] : cluster.volumes(of: pod)
         requirements = SchedulingRequirements(of: pod, images: images, volumes: volumes)
         requiredNode = pod.drainBehavior == .leavesWithNode ? pod.node : nil

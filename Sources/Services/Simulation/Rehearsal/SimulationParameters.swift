@@ -163,7 +163,7 @@ struct KeyedRandomGenerator {
     }
 }
 
-extension SimulationScenario {
+extension SimulatedRunRandomValues {
     /// Draws the random values of one simulated run.
     init(_ input: SimulationInput, _ conditions: SimulationParameters, _ random: KeyedRandomGenerator) {
         let (times, rates, nodes) = (conditions.times, conditions.rates, input.cluster.nodes)

@@ -53,7 +53,7 @@ package struct SimulationReport: Sendable, Encodable {
     /// The workloads that had downtime, the worst first.
     package var workloads: [AffectedWorkload]
     package var nodeFailures: NodeFailureSummary?
-    package var badUpdate: BrokenUpdateOutcome?
+    package var badUpdate: BadUpdateBlastRadius?
     /// The first waves of the plan that fit in the maintenance window. Set only if the window is too short for the
     /// whole plan.
     package var fittingPrefix: WavesWithinMaintenanceWindow?
@@ -87,7 +87,7 @@ package struct SimulationReport: Sendable, Encodable {
         window: Double?,
         fittingPrefix: WavesWithinMaintenanceWindow? = nil,
         nodeFailures: NodeFailureAnalysis? = nil,
-        badUpdate: BrokenUpdateOutcome? = nil,
+        badUpdate: BadUpdateBlastRadius? = nil,
         remedies: [SimulatedPlanImprovement] = []
     ) {
         self.runs = runs.count

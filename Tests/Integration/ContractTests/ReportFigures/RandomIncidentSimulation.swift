@@ -97,7 +97,7 @@ struct RandomIncidentSimulation {
             createdAt: runStart,
             waves: virtualRun.waves,
             findings: [],
-            bounds: MinimumPlanCost(waves: 1, rounds: 1, evictions: 0)
+            bounds: PlanLowerBounds(waves: 1, rounds: 1, evictions: 0)
         )
     }
 

@@ -17,7 +17,7 @@ struct RandomlyKilledWatcher {
     private var state: HealthWatcherState?
     private var spans: [ObservedSpan] = []
     /// The last saved observation of each subject, which a restarted watcher reads.
-    private var written: [HealthObservation.WorkloadPDBOrNode: HealthObservation] = [:]
+    private var written: [HealthObservation.ObservedObject: HealthObservation] = [:]
     private var random: SplitMix
 
     init(seed: UInt64) { random = SplitMix(seed: ~seed) }

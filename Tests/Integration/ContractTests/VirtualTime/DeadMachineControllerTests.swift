@@ -9,7 +9,7 @@ import Testing
 
 /// Tests the unattended handling of dead machines, in virtual time.
 struct DeadMachineControllerTests {
-    private final class FakeDeadMachineEnvironment: DeadMachineHandler, WallClock {
+    private final class FakeDeadMachineEnvironment: DeadMachineOperations, WallClock {
         struct State {
             var cluster: FakeKubernetes
             var freed: [String] = []

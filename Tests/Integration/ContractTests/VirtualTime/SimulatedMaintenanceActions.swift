@@ -8,7 +8,7 @@ import Support
 import Synchronization
 
 /// Connects one service process to the simulated environment. Behaves like `MaintenanceCommandRunner`.
-final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock {
+final class SimulatedMaintenanceActions: MaintenanceSchedulerOperations, WallClock {
     private let world: MaintenanceSimulation
     private let number: Int
     private let planned = Mutex<(entry: SimulatedMaintenanceEntry, nodes: [String])?>(nil)

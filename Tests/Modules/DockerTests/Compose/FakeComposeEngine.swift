@@ -34,7 +34,7 @@ final class FakeComposeEngine: DockerConnectionRoute, DockerConnection {
     /// Runs a fake host with these containers while `body` runs.
     static func serve(
         _ containers: [String],
-        balancer: (any LoadBalancer)? = nil,
+        balancer: (any ComposeLoadBalancer)? = nil,
         _ body: (FakeComposeEngine, ComposeCluster) async throws -> Void
     ) async throws {
         let engine = FakeComposeEngine(containers)

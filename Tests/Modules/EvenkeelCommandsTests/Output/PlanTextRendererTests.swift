@@ -144,7 +144,7 @@ struct PlanTextRendererTests {
         var odd = Self.plan(.small())
         odd.waves[0].moves.append(PlannedPodMove(pod: PodID(namespace: "a", name: "sa\"y\\ ü"), from: "w", to: "w"))
         for plan in Array(Self.plans.values) + [odd] {
-            let document = PlanDocument(plan: plan, notes: PlanNotes())
+            let document = PlanFileContent(plan: plan, notes: PlanNotes())
             #expect(try document.text == Console.json(document))
         }
     }
@@ -152,10 +152,10 @@ struct PlanTextRendererTests {
     @Test(arguments: plans.keys.sorted())
     func `the Korean page of a plan is fully translated, also for a plan loaded from a file`(name: String) throws {
         let plan = try #require(Self.plans[name])
-        let file = try Console.json(PlanDocument(plan: plan, notes: PlanNotes()))
+        let file = try Console.json(PlanFileContent(plan: plan, notes: PlanNotes()))
         let stored = try JSONDecoder().decode(PlanFile.self, from: Data(file.utf8)).plan()
         for plan in [plan, stored] {
-            let page = ChangeRequestDocument(PlanDocument(plan: plan, notes: PlanNotes()), file: nil, language: .ko)
+            let page = ChangeRequestDocument(PlanFileContent(plan: plan, notes: PlanNotes()), file: nil, language: .ko)
                 .html
             #expect(page.contains("<html lang=\"ko\">"))
             let entries = page.matches(of: /<(?:li|h2|p)>(.+?)<\//).map { String($0.1) }

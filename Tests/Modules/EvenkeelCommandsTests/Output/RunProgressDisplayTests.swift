@@ -137,7 +137,7 @@ struct RunProgressDisplayTests {
 
     @Test func `a node's progress is summarized, and single pods are printed only in verbose mode`() async throws {
         let (campaign, policy, now) = (PlanRequest(purpose: .maintenance), MaintenancePolicy(), Self.start)
-        let none = MinimumPlanCost(waves: 0, rounds: 0, evictions: 0)
+        let none = PlanLowerBounds(waves: 0, rounds: 0, evictions: 0)
         let plan = Plan(request: campaign, policy: policy, createdAt: now, waves: [], findings: [], bounds: none)
         let events: [RunEvent] = [
             .cordoned(node: "n"), .evictionAdmitted(node: "n", pod: pod, uid: "1"), .drained(node: "n"),

@@ -16,7 +16,7 @@ struct RunStatusRendererTests {
         createdAt: start,
         waves: (1...30).map { Wave(number: $0, rounds: 1, nodes: ["worker-\($0)"], moves: []) },
         findings: [],
-        bounds: MinimumPlanCost(waves: 30, rounds: 30, evictions: 0),
+        bounds: PlanLowerBounds(waves: 30, rounds: 30, evictions: 0),
         estimate: EstimatedDurationRange(low: 3600, high: 14_400)
     )
 

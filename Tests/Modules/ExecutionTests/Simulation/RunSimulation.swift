@@ -140,7 +140,7 @@ struct RunSimulation {
             process: 1,
             release: "1",
             plan: "",
-            steps: NodeGroupSteps.lists(of: outline.steps)
+            steps: StepNamesForNodes.lists(of: outline.steps)
         )
         let setup = RunSetup(
             run: .first,

@@ -15,13 +15,13 @@ extension SimulatedCluster {
     ) -> SimulatedCluster {
         let input = SimulationInput(Cluster(size: workers + 4, apps: apps, asking: requests, using: &random))
         func number(_ lower: Int, _ upper: Int) -> Double { Double(lower + random.below(upper - lower + 1)) }
-        let (nodes, visits) = (input.cluster.nodes.count, 0..<SimulationScenario.samplesPerPod)
-        let times = SimulationScenario(
+        let (nodes, visits) = (input.cluster.nodes.count, 0..<SimulatedRunRandomValues.samplesPerPod)
+        let times = SimulatedRunRandomValues(
             maintenance: Array(repeating: 0, count: nodes),
             previousMaintenance: [],
             grace: input.pods.map { _ in visits.map { _ in number(1, 5) } },
             readiness: input.pods.map { _ in visits.map { _ in number(4, 12) } },
-            tieBreakers: (0..<SimulationScenario.tieBreakerRows * nodes).map { _ in number(0, 10_000) },
+            tieBreakers: (0..<SimulatedRunRandomValues.tieBreakerRows * nodes).map { _ in number(0, 10_000) },
             shuffled: []
         )
         return SimulatedCluster(input, times)

@@ -9,7 +9,7 @@ struct HealthCountsTests {
         var generator = RandomClusterChanges(random: SplitMix(seed: seed))
         var cluster = Cluster(nodes: [])
         var counts = ClusterHealthTracker(cluster)
-        var known: [WorkloadPDBOrNodeHealth.WorkloadPDBOrNode: WorkloadPDBOrNodeHealth] = [:]
+        var known: [ClusterObjectHealth.ObjectID: ClusterObjectHealth] = [:]
         var selections = NaiveBudgetSelections()
         for _ in 0..<60 {
             let change = generator.change()
@@ -49,7 +49,7 @@ struct HealthCountsTests {
         let pod = Pod(id: PodID(namespace: "shop", name: "a"), uid: "a", labels: ["app": "web"], workload: web)
         let cluster = Cluster(nodes: [], pods: [pod], workloads: [Workload(id: web, replicas: 3)], budgets: [budget])
         var counts = ClusterHealthTracker(cluster)
-        func kept() -> WorkloadPDBOrNodeHealth? { counts.readings.first { $0.subject == .budget(budget.id) } }
+        func kept() -> ClusterObjectHealth? { counts.readings.first { $0.subject == .budget(budget.id) } }
         #expect(kept()?.wanted == 2)
         counts.apply(.podGone(pod.id, uid: "a"))
         #expect(kept()?.wanted == 2)

@@ -25,13 +25,13 @@ struct ProbeRunnerTests {
     }
 
     @Test func `a Prometheus probe is not run by the probe runner`() async throws {
-        let series = ProbeSettings(
+        let series = AvailabilityProbeSettings(
             workload: "a/b",
             name: "up",
             target: .prometheus(query: "up", server: "http://p", atLeast: 1)
         )
         let log = InMemoryProbeLog()
-        let runner = ProbeRunner([series], prober: ScriptedProber([]), log: log, time: ProbeStepClock())
+        let runner = AvailabilityProbeRunner([series], prober: ScriptedProber([]), log: log, time: ProbeStepClock())
         try await runner.finish()
         #expect(log.id == nil)
     }
@@ -39,13 +39,19 @@ struct ProbeRunnerTests {
     /// Runs a probe until all scripted results are used.
     private func run(_ answers: [ScriptedProber.ScriptedResult]) async throws -> InMemoryProbeLog {
         let (prober, log, interval) = (ScriptedProber(answers), InMemoryProbeLog(), Duration.milliseconds(500))
-        let probe = ProbeSettings(
+        let probe = AvailabilityProbeSettings(
             workload: "shop/web",
             name: "port",
             target: .tcp(host: "h", port: 1),
             interval: interval
         )
-        let runner = ProbeRunner([probe], prober: prober, log: log, time: prober.time, flushInterval: .seconds(3600))
+        let runner = AvailabilityProbeRunner(
+            [probe],
+            prober: prober,
+            log: log,
+            time: prober.time,
+            flushInterval: .seconds(3600)
+        )
         let work = Task { try await runner.run() }
         await prober.played()
         work.cancel()
@@ -65,7 +71,7 @@ private final class ScriptedProber: WorkloadProber {
 
     init(_ answers: [ScriptedResult]) { self.answers = Mutex(answers) }
 
-    func runProbe(_ probe: ProbeSettings) async throws -> ProbeResult {
+    func runProbe(_ probe: AvailabilityProbeSettings) async throws -> ProbeResult {
         let next = answers.withLock { $0.isEmpty ? nil : $0.removeFirst() }
         guard let next else {
             end.continuation.finish()

@@ -14,7 +14,7 @@ struct APIServerPod: Hashable, Sendable {
     /// cluster.
     init?(_ pod: Pod, json cursor: JSONCursor) {
         guard pod.node != nil, pod.components?.contains(.apiServer) == true else { return nil }
-        let containers = ContainerCommand.all(ofPodAt: cursor)
+        let containers = ContainerImageAndCommand.all(ofPodAt: cursor)
         guard let server = containers.first(where: \.servesAPI) ?? containers.first else { return }
         release = server.version
         emulatedVersionFlag = Self.parseEmulatedVersion(in: server.commandLine)

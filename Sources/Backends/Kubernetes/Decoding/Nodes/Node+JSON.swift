@@ -135,7 +135,7 @@ extension Node {
                 }
                 return
             }
-            if reason.hasPrefix(NodeLifecycleConditions.reasonPrefix) {
+            if reason.hasPrefix(ParsedNodeConditions.reasonPrefix) {
                 hasMaintenanceConditions = true
             } else {
                 conditions[condition.name] = reason

@@ -70,7 +70,7 @@ extension PreUpgradeClusterFacts {
 
     /// Reads the arguments of control plane components from a static pod.
     mutating func readStaticPod(_ pod: Pod, json cursor: JSONCursor) {
-        for program in ContainerCommand.all(ofPodAt: cursor) {
+        for program in ContainerImageAndCommand.all(ofPodAt: cursor) {
             guard let component = program.component else { continue }
             addArguments(KubernetesComponentSetting.parse(program.commandLine, of: component, on: pod.node))
         }
@@ -127,7 +127,7 @@ extension PreUpgradeClusterFacts {
     }
 
     private mutating func readImages(ofPodAt cursor: JSONCursor, in workload: String) {
-        for program in ContainerCommand.all(ofPodAt: cursor) {
+        for program in ContainerImageAndCommand.all(ofPodAt: cursor) {
             if let addOn = AddOnTable.standard.addOn(ofImage: program.image, in: workload), !addOns.contains(addOn) {
                 addOns.append(addOn)
             }

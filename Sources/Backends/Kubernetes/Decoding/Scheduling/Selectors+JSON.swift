@@ -14,7 +14,7 @@ extension Toleration {
             }
         }
         let operatorName = fields["operator"] ?? ""
-        let order = Comparison(rawValue: operatorName)
+        let order = NumericOperator(rawValue: operatorName)
         if order == nil, !["", "Equal", "Exists"].contains(operatorName) {
             unknown.append("tolerations.operator.\(operatorName)")
         }

@@ -30,7 +30,7 @@ extension DisruptionBudget {
             case "minAvailable": if let value = try Self.amount(&cursor) { rule = .minAvailable(value) }
             case "maxUnavailable": if let value = try Self.amount(&cursor) { rule = .maxUnavailable(value) }
             case "unhealthyPodEvictionPolicy":
-                unhealthyPodEviction = UnhealthyPodEviction(rawValue: try cursor.text()) ?? .ifHealthyBudget
+                unhealthyPodEviction = UnhealthyPodEvictionPolicy(rawValue: try cursor.text()) ?? .ifHealthyBudget
             default: try cursor.skip()
             }
         }

@@ -3,7 +3,7 @@ package import ClusterModel
 package import Foundation
 
 /// A snapshot that Evenkeel writes. The file is an ordinary Kubernetes `List`, which other programs can read too.
-package struct KubernetesSnapshot: PortableSnapshot {
+package struct KubernetesSnapshot: ExportableClusterSnapshot {
     private var objects: SnapshotObjectsJSON
     private let kinds: Set<String>
     private let notes: Set<SnapshotWarning>
@@ -40,7 +40,9 @@ package struct KubernetesSnapshot: PortableSnapshot {
     /// Returns a copy of the snapshot in which all user-chosen names are replaced by aliases.
     ///
     /// - Returns: the copy, and the aliases of all names and of the single words in these names.
-    package func anonymized() throws -> (snapshot: any PortableSnapshot, names: [(name: String, alias: String)]) {
+    package func anonymized() throws -> (
+        snapshot: any ExportableClusterSnapshot, names: [(name: String, alias: String)]
+    ) {
         let aliases = NameAnonymizer()
         _ = try objects.renamed(aliases)
         aliases.assignAliases()

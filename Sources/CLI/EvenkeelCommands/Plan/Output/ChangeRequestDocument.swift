@@ -21,7 +21,7 @@ struct ChangeRequestDocument {
     /// Creates the change request for a plan.
     ///
     /// - Parameter file: the path of the plan file. Nil if the plan is not saved.
-    init(_ document: PlanDocument, file: String?, language: ReportLanguage = .en) {
+    init(_ document: PlanFileContent, file: String?, language: ReportLanguage = .en) {
         (plan, notes, self.file) = (document.plan, document.notes, file ?? "plan.json")
         self.language = language
     }

@@ -22,8 +22,8 @@ struct DrainObstacleRenderer {
     /// - Parameter terms: the words that the orchestrator uses for pods and PDBs, such as "task" in Swarm.
     init(_ findings: [Finding], _ terms: OrchestratorWording = OrchestratorWording()) {
         self.terms = terms
-        let groups = FindingGroup.all(findings.filter { $0.severity == .obstacle }) { finding in
-            FindingGroup.GroupingKey(
+        let groups = FindingsWithSameCause.all(findings.filter { $0.severity == .obstacle }) { finding in
+            FindingsWithSameCause.GroupingKey(
                 rule: finding.rule,
                 severity: finding.severity,
                 fix: finding.genericFix,
@@ -43,7 +43,7 @@ struct DrainObstacleRenderer {
     /// Maps each node to the indices of the finding groups that block its maintenance. A node may also be blocked
     /// because a control-plane node must be upgraded first. Such a node also gets the groups that block the
     /// control-plane node.
-    private static func reasons(in groups: [FindingGroup]) -> [String: Set<Int>] {
+    private static func reasons(in groups: [FindingsWithSameCause]) -> [String: Set<Int>] {
         var own: [String: Set<Int>] = [:]
         for (index, group) in groups.enumerated() {
             for finding in group.findings where finding.waitsFor.isEmpty {
@@ -60,7 +60,7 @@ struct DrainObstacleRenderer {
 
     /// A group of blocking findings, with the nodes that it blocks. `freed` lists the nodes that no other group blocks.
     private struct BlockingCause {
-        var group: FindingGroup
+        var group: FindingsWithSameCause
         /// The nodes whose maintenance these findings block. Includes nodes that are blocked indirectly, because they
         /// can only be upgraded after a blocked node.
         var blocked: Set<String>
@@ -81,7 +81,7 @@ struct DrainObstacleRenderer {
         let subject = group.subjects.count == 1 ? group.subjects[0] : "\(group.headline(in: terms))"
         let id = group.first.rule.rawValue
         let starts = ["Fix \(subject) [\(id)]: ", "Fix \(subject): ", "Fix [\(id)]: ", "Fix: "]
-        let fix = FindingFixRenderer(group.fix, style).summary(
+        let fix = FixAdviceRenderer(group.fix, style).summary(
             starts,
             style,
             mayOmitExplanation: group.first.fact == nil
@@ -138,12 +138,15 @@ struct DrainObstacleRenderer {
         return lines + waiverHint(style)
     }
 
-    private func details(of cause: FindingGroup, blocking blocked: Set<String>, _ style: TextLayoutOptions) -> [String]
-    {
+    private func details(
+        of cause: FindingsWithSameCause,
+        blocking blocked: Set<String>,
+        _ style: TextLayoutOptions
+    ) -> [String] {
         let indent = "    "
         if cause.isAboutMachines { return cause.machineDetails(style) }
         if cause.hasReasons {
-            return reasons(of: cause, style) + FindingFixRenderer(cause.fix, style).lines(style, indent: indent)
+            return reasons(of: cause, style) + FixAdviceRenderer(cause.fix, style).lines(style, indent: indent)
         }
         let isOne = cause.subjects.count == 1
         let nodes = blocked.sorted()
@@ -159,12 +162,12 @@ struct DrainObstacleRenderer {
         ) {
             "and \($0) more (--verbose)"
         }
-        return (names.isEmpty ? [] : list) + FindingFixRenderer(cause.fix, style).lines(style, indent: indent)
+        return (names.isEmpty ? [] : list) + FixAdviceRenderer(cause.fix, style).lines(style, indent: indent)
     }
 
     /// Renders a separate reason for each affected object, because the advice may refer to numbers and names in those
     /// reasons.
-    private func reasons(of cause: FindingGroup, _ style: TextLayoutOptions) -> [String] {
+    private func reasons(of cause: FindingsWithSameCause, _ style: TextLayoutOptions) -> [String] {
         let groups = cause.byReason
         let shownCount = style.isVerbose ? groups.count : Self.maxReasons
         func list(_ names: [String], _ indent: String) -> [String] {

@@ -11,8 +11,8 @@ struct MachineFindingsRenderer {
 
     var text: String {
         let style = TextLayoutOptions.forTerminal()
-        let groups = FindingGroup.all(findings) {
-            FindingGroup.GroupingKey(rule: $0.rule, severity: $0.severity, fix: $0.advice, subject: $0.problem)
+        let groups = FindingsWithSameCause.all(findings) {
+            FindingsWithSameCause.GroupingKey(rule: $0.rule, severity: $0.severity, fix: $0.advice, subject: $0.problem)
         }
         return groups.flatMap { group in
             let label = group.first.severity == .obstacle ? "PROBLEM" : "warning"
@@ -22,7 +22,7 @@ struct MachineFindingsRenderer {
     }
 }
 
-extension FindingGroup {
+extension FindingsWithSameCause {
     /// True if the findings come from checking that the playbook can run on the nodes' machines. All findings of such a
     /// group have the same message.
     var isAboutMachines: Bool { Finding.Rule.machineRules.contains(first.rule) }
@@ -50,6 +50,6 @@ extension FindingGroup {
         ) {
             style.localize("and \($0) more (--verbose)")
         }
-        return names + FindingFixRenderer(first.advice, style).lines(style, indent: "    ")
+        return names + FixAdviceRenderer(first.advice, style).lines(style, indent: "    ")
     }
 }

@@ -4,7 +4,7 @@ import Reporting
 
 /// Renders a plan's warnings and notes, with one paragraph for each kind of finding.
 struct PlanWarningsRenderer {
-    private let groups: [FindingGroup]
+    private let groups: [FindingsWithSameCause]
     private let waves: [EvictionKey: Int]
     private let terms: OrchestratorWording
 
@@ -51,7 +51,7 @@ struct PlanWarningsRenderer {
             case .note: isVerbose || finding.rule == .jobRunning
             }
         }
-        let all = FindingGroup.all(findings) { finding in
+        let all = FindingsWithSameCause.all(findings) { finding in
             // Put all pods that stay Pending until their own node is back into one group. The reasons differ, but the
             // effect on users is the same.
             let rule = finding.isWaitingForNode ? .pinnedPod : finding.rule
@@ -60,7 +60,7 @@ struct PlanWarningsRenderer {
             // Do not merge findings about Kubernetes versions into one group, because each has its own advice. So make
             // the advice part of the grouping key.
             let fix = rule == .versionNote ? finding.advice : ""
-            return FindingGroup.GroupingKey(rule: rule, severity: finding.severity, fix: fix, subject: subject)
+            return FindingsWithSameCause.GroupingKey(rule: rule, severity: finding.severity, fix: fix, subject: subject)
         }
         groups = all.enumerated().sorted {
             (Self.rank($0.element.first), $0.offset) < (Self.rank($1.element.first), $1.offset)
@@ -104,14 +104,14 @@ struct PlanWarningsRenderer {
     func worstImpactLines(_ style: TextLayoutOptions) -> [String] {
         guard let group = groups.first(where: { Self.rank($0.first) <= 1 && $0.subjects.count == 1 }) else { return [] }
         let start = "Down meanwhile [\(group.first.rule.rawValue)]: "
-        return FindingFixRenderer(group.fix, style).command.map {
+        return FixAdviceRenderer(group.fix, style).command.map {
             [TerminalText.truncated(start + group.subjects[0], to: style.width), "To avoid that: \($0)"]
         } ?? []
     }
 
     func paragraphs(_ style: TextLayoutOptions) -> [[String]] { groups.map { lines($0, style) } }
 
-    private func lines(_ group: FindingGroup, _ style: TextLayoutOptions) -> [String] {
+    private func lines(_ group: FindingsWithSameCause, _ style: TextLayoutOptions) -> [String] {
         if group.isAboutMachines { return group.machineLines(style) }
         let findings = group.findings
         let shown = group.usesFirstMessage ? 1 : Self.maxDetailedFindings
@@ -129,7 +129,7 @@ struct PlanWarningsRenderer {
                     first: isOne ? "" : "    ",
                     rest: "    "
                 )
-                return text + FindingFixRenderer(finding.advice, style).lines(style, indent: "    ")
+                return text + FixAdviceRenderer(finding.advice, style).lines(style, indent: "    ")
             }
     }
 
@@ -145,12 +145,12 @@ struct PlanWarningsRenderer {
 
     /// Returns the headline of a group of findings, with the names of the findings' rules. The user can look these
     /// names up in `docs/findings.md`.
-    private func headline(of group: FindingGroup, _ style: TextLayoutOptions) -> String {
+    private func headline(of group: FindingsWithSameCause, _ style: TextLayoutOptions) -> String {
         let rules = Set(group.findings.map(\.rule.rawValue)).sorted()
         return "\(style.localize(group.headline(in: terms))) [\(rules.joined(separator: ", "))]"
     }
 
-    private func folded(_ group: FindingGroup, _ style: TextLayoutOptions) -> [String] {
+    private func folded(_ group: FindingsWithSameCause, _ style: TextLayoutOptions) -> [String] {
         let maxLines = group.first.outage == nil ? Self.maxNameLines : Self.maxOutageLines
         // If the user has accepted these findings (with `--waive` or in the settings), print the first finding in full.
         // This shows what was accepted.
@@ -174,7 +174,7 @@ struct PlanWarningsRenderer {
                 rest: "        "
             )
             : []
-        return head + first + names + (fix.map { FindingFixRenderer($0, style).lines(style, indent: "    ") } ?? [])
+        return head + first + names + (fix.map { FixAdviceRenderer($0, style).lines(style, indent: "    ") } ?? [])
     }
 }
 

@@ -15,7 +15,7 @@ struct PlaybookListing: Sendable {
     }
 
     var lines: [String] {
-        var resolved = ResolvedPlaybookText(playbook.text)
+        var resolved = PlaybookTextWithIncludes(playbook.text)
         for index in resolved.included.indices where !hasFunctions && resolved.included[index].path.hasSuffix(".sh") {
             resolved.included[index].text = "# `evenkeel plan show --scripts` prints these functions."
         }

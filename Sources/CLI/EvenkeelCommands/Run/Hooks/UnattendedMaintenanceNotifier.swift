@@ -21,7 +21,7 @@ struct UnattendedMaintenanceNotifier: Sendable {
     ) {
         hooks = settings.hooks.enumerated().map { index, hook in
             let earlier = settings.hooks[..<index].count { $0.target == hook.target }
-            return ("\(LoadedPlan.digest(of: hook.target.identity).prefix(12))-\(earlier)", hook)
+            return ("\(PlanWithFileText.digest(of: hook.target.identity).prefix(12))-\(earlier)", hook)
         }
         delivery = HookSender(time: time, authorities: settings.ca, note: note)
         self.cluster = cluster

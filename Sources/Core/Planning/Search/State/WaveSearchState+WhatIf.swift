@@ -3,7 +3,7 @@ import ClusterModel
 /// Simulates the drain of a single node. The state is unchanged afterwards.
 extension WaveSearchState {
     /// Whether the node could be drained if the given scheduling rules, such as anti-affinity, were ignored.
-    mutating func canDrain(_ node: Int, ignoring rules: PlacementRules) -> Bool {
+    mutating func canDrain(_ node: Int, ignoring rules: PlacementRuleKinds) -> Bool {
         let before = phase[node]
         setPhase(node, to: .pending)
         relaxed = rules
@@ -25,13 +25,13 @@ extension WaveSearchState {
 
     /// The pods of `node` that fit on no other node. Staying Pending until `node` is back does not count as a solution.
     /// Pods without a controller are ignored.
-    mutating func unschedulablePods(of node: Int, ignoring rules: PlacementRules = []) -> [Int] {
+    mutating func unschedulablePods(of node: Int, ignoring rules: PlacementRuleKinds = []) -> [Int] {
         violatedRules(for: node, ignoring: rules).keys.sorted()
     }
 
     /// The pods of `node` that fit on no other node. Each pod comes with the scheduling rules that it violates on the
     /// node that comes closest to fitting it.
-    mutating func violatedRules(for node: Int, ignoring rules: PlacementRules = []) -> [Int: PlacementRules] {
+    mutating func violatedRules(for node: Int, ignoring rules: PlacementRuleKinds = []) -> [Int: PlacementRuleKinds] {
         let before = (phase: phase[node], podsWaitingForNode: podsWaitingForNode)
         podsWaitingForNode = []
         setPhase(node, to: .pending)
@@ -48,7 +48,7 @@ extension WaveSearchState {
         return broken
     }
 
-    private mutating func placePods(of node: Int, _ log: inout [UndoEntry]) -> [Int: PlacementRules] {
+    private mutating func placePods(of node: Int, _ log: inout [UndoEntry]) -> [Int: PlacementRuleKinds] {
         let pods = podsOnNode[node].filter {
             indexed.evictionResult[$0] != .notRecreated && indexed.cluster.pods[$0].owner != nil
         }
@@ -62,7 +62,7 @@ extension WaveSearchState {
             }
             left = failed
         }
-        var broken: [Int: PlacementRules] = [:]
+        var broken: [Int: PlacementRuleKinds] = [:]
         for pod in left { broken[pod] = fewestViolations(for: pod) }
         // Now that the pods are placed, check the rules that depend on all placements together: topology spread and pod
         // affinity.
@@ -79,7 +79,7 @@ extension WaveSearchState {
     }
 
     /// The rules that an unplaced pod violates on the node where it violates the fewest rules.
-    private func fewestViolations(for pod: Int) -> PlacementRules {
+    private func fewestViolations(for pod: Int) -> PlacementRuleKinds {
         let check = InterPodRuleCheck(pod, relations, mayBeFirst: wave.rounds == 1, loose: false, relaxed: relaxed)
         let nodes = indexed.nodeFilters.nodes(for: pod).filter { phase[$0] == .settled || phase[$0] == .pending }
         let broken = nodes.map { node in

@@ -133,8 +133,8 @@ extension InterPodRuleCounts {
 
     /// The scheduling rules that would keep the pods from starting on their own nodes again, after all of them were
     /// down together. Before the call, the pod counts must already include each pod on its own node.
-    func rulesAgainstReturn(of pods: [(pod: Int, node: Int)]) -> PlacementRules {
-        var rules: PlacementRules = []
+    func rulesAgainstReturn(of pods: [(pod: Int, node: Int)]) -> PlacementRuleKinds {
+        var rules: PlacementRuleKinds = []
         if !pods.allSatisfy({ satisfiesSpread($0.pod, on: $0.node) }) { rules.insert(.spread) }
         let seeking = pods.filter { !ruleSet(of: $0.pod).needs.isEmpty }
         if seeking.isEmpty { return rules }

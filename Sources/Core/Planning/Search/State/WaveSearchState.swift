@@ -21,7 +21,7 @@ struct WaveSearchState {
 
     let indexed: IndexedCluster
     let ledger: DisruptionLimitTable
-    private(set) var task: NodesToDrain
+    private(set) var task: WaveSearchInput
 
     var phase: [DrainPhase]
     /// The free capacity, by node and resource.
@@ -45,7 +45,7 @@ struct WaveSearchState {
     var podsWaitingForNode: Set<Int> = []
     /// The scheduling rules, such as anti-affinity, that the search currently ignores. Ignoring a rule shows whether
     /// that rule is what blocks a drain.
-    var relaxed: PlacementRules = []
+    var relaxed: PlacementRuleKinds = []
     var stuck: UndrainableNodeCache
     /// For each class of pods with equal requirements: the node that was last chosen as their target, or -1. Only nodes
     /// that need no further drain are stored.
@@ -64,7 +64,7 @@ struct WaveSearchState {
     /// this number.
     var outOfGroup: [Int]
 
-    init(indexed: IndexedCluster, ledger: DisruptionLimitTable, task: NodesToDrain) {
+    init(indexed: IndexedCluster, ledger: DisruptionLimitTable, task: WaveSearchInput) {
         self.indexed = indexed
         self.ledger = ledger
         self.task = task
@@ -90,7 +90,7 @@ struct WaveSearchState {
     }
 
     /// Starts planning the drain of the nodes in `task`, from the current placement of the pods.
-    mutating func begin(_ task: NodesToDrain) {
+    mutating func begin(_ task: WaveSearchInput) {
         self.task = task
         for node in phase.indices where phase[node] != .gone { phase[node] = .settled }
         for node in task.nodes { phase[node] = .pending }

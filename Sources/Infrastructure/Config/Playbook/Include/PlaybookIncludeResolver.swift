@@ -8,7 +8,7 @@ final class PlaybookIncludeResolver {
         case playbook(Playbook)
     }
 
-    private(set) var resolved: ResolvedPlaybookText
+    private(set) var resolved: PlaybookTextWithIncludes
     /// The playbook's folder as the user wrote it, with a trailing slash. Empty for the working folder.
     private let folder: String
     private let read: Playbook.ReadFile
@@ -20,7 +20,7 @@ final class PlaybookIncludeResolver {
     private static let maxCount = 100
 
     init(file: String, text: String, read: @escaping Playbook.ReadFile) {
-        resolved = ResolvedPlaybookText(text)
+        resolved = PlaybookTextWithIncludes(text)
         folder = Self.folder(of: file)
         self.read = read
     }
@@ -71,7 +71,7 @@ final class PlaybookIncludeResolver {
                 fix: nearest.map { "did you mean `\($0)`?" } ?? "`evenkeel playbook list` shows the built-in files"
             )
         }
-        guard ResolvedPlaybookText(text).included.isEmpty else {
+        guard PlaybookTextWithIncludes(text).included.isEmpty else {
             return node.reportProblem(
                 "`\(name)` is the copy of a playbook from a plan",
                 fix: "include the original file"

@@ -12,8 +12,8 @@ extension FakeKubernetes {
     ) {
         guard kind == .node else { return }
         var entries = (old["metadata", "managedFields"]?.array ?? []).map(ManagedFieldsEntry.init(json:))
-        var taken: Set<ManagedField> = []
-        for field in ManagedField.allCases where field.value(in: old) != field.value(in: object) {
+        var taken: Set<ManagedNodeField> = []
+        for field in ManagedNodeField.allCases where field.value(in: old) != field.value(in: object) {
             for index in entries.indices { entries[index].fields.remove(field) }
             if field.value(in: object) != nil { taken.insert(field) }
         }
@@ -37,7 +37,7 @@ extension FakeAPIRequest {
     }
 }
 
-private enum ManagedField: CaseIterable {
+private enum ManagedNodeField: CaseIterable {
     case cordonOwner
     case cordon
 
@@ -59,16 +59,16 @@ private enum ManagedField: CaseIterable {
 private struct ManagedFieldsEntry {
     var manager: String
     var time: String
-    var fields: Set<ManagedField>
+    var fields: Set<ManagedNodeField>
 
-    init(manager: String, time: String, fields: Set<ManagedField>) {
+    init(manager: String, time: String, fields: Set<ManagedNodeField>) {
         (self.manager, self.time, self.fields) = (manager, time, fields)
     }
 
     init(json: FakeAPIJSONValue) {
         manager = json["manager"]?.string ?? ""
         time = json["time"]?.string ?? ""
-        fields = Set(ManagedField.allCases.filter { $0.isIn(json["fieldsV1"]) })
+        fields = Set(ManagedNodeField.allCases.filter { $0.isIn(json["fieldsV1"]) })
     }
 
     var json: FakeAPIJSONValue {

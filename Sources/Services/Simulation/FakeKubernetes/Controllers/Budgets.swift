@@ -22,14 +22,14 @@ extension FakeKubernetes {
         write(.budget, key, budget)
     }
 
-    private enum ExpectedPodCounts {
+    private enum PDBExpectedPodCounts {
         case counted(expected: Int, desired: Int)
         case failed(String)
     }
 
     /// Computes `expectedPods` and `desiredHealthy` for the PDB's status. `expectedPods` is derived from the replica
     /// counts of the controllers that own the selected pods.
-    private func expectation(_ budget: FakeAPIJSONValue, _ selected: [FakePodState]) -> ExpectedPodCounts {
+    private func expectation(_ budget: FakeAPIJSONValue, _ selected: [FakePodState]) -> PDBExpectedPodCounts {
         if let value = budget["spec", "maxUnavailable"].flatMap(CountOrPercent.init(json:)) {
             return scale(of: selected).map { expected in
                 .counted(expected: expected, desired: max(0, expected - value.roundedUp(of: expected)))
@@ -42,11 +42,11 @@ extension FakeKubernetes {
         return scale(of: selected).map { .counted(expected: $0, desired: value.roundedUp(of: $0)) }
     }
 
-    private enum ControllerScale {
+    private enum ControllerReplicaCount {
         case known(Int)
         case unknown(String)
 
-        func map(_ body: (Int) -> ExpectedPodCounts) -> ExpectedPodCounts {
+        func map(_ body: (Int) -> PDBExpectedPodCounts) -> PDBExpectedPodCounts {
             switch self {
             case .known(let count): body(count)
             case .unknown(let message): .failed(message)
@@ -55,7 +55,7 @@ extension FakeKubernetes {
     }
 
     /// Sums the desired replicas of the pods' controllers. A pod without a controller adds nothing to the sum.
-    private func scale(of selected: [FakePodState]) -> ControllerScale {
+    private func scale(of selected: [FakePodState]) -> ControllerReplicaCount {
         var replicas: [String: Int] = [:]
         for pod in selected {
             guard var owner = pod.owner, var kind = ResourceKind(rawValue: owner.kind) else { continue }

@@ -6,7 +6,7 @@ struct PreemptionCheck: PreflightCheck {
     let context: PreflightContext
     let draft: PlanDraft
     /// The nodes to drain, with their order and limits, as they were given to the search for waves.
-    let task: NodesToDrain
+    let task: WaveSearchInput
 
     /// The check simulates preemption for at most this many pods, because each simulation is slow in a large cluster.
     private static let maxPods = 100

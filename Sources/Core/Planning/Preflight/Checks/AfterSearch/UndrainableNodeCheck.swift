@@ -54,9 +54,9 @@ struct UndrainableNodeCheck: PreflightCheck {
         _ start: inout WaveSearchState,
         _ end: inout WaveSearchState
     ) -> [DrainObstacle] {
-        var ignored: PlacementRules = []
+        var ignored: PlacementRuleKinds = []
         for rule in rules {
-            let matching = PlacementRules.reportingOrder.filter { $0.rule == rule }.map(\.broken)
+            let matching = PlacementRuleKinds.reportingOrder.filter { $0.rule == rule }.map(\.broken)
             if matching.isEmpty { return [] }
             ignored = matching.reduce(ignored) { $0.union($1) }
             if rule == .volume { ignored.insert(.node) }
@@ -64,7 +64,7 @@ struct UndrainableNodeCheck: PreflightCheck {
         if ignored.isEmpty || start.canDrain(node, ignoring: ignored) || end.canDrain(node, ignoring: ignored) {
             return []
         }
-        let remaining = PlacementRules.preventing { end.canDrain(node, ignoring: $0.union(ignored)) } ?? []
+        let remaining = PlacementRuleKinds.preventing { end.canDrain(node, ignoring: $0.union(ignored)) } ?? []
         return obstacles(for: remaining.subtracting(ignored), on: node, in: &end)
     }
 
@@ -109,7 +109,7 @@ struct UndrainableNodeCheck: PreflightCheck {
         if let deadlock = waiverDeadlock(on: node, end) { return [deadlock] }
         let unschedulable = end.unschedulablePods(of: node)
         if unschedulable.isEmpty {
-            let rules = PlacementRules.preventing { end.canDrain(node, ignoring: $0) } ?? .capacity
+            let rules = PlacementRuleKinds.preventing { end.canDrain(node, ignoring: $0) } ?? .capacity
             return obstacles(for: rules, on: node, searchFailed: true, in: &end)
         }
         let blocking = blockingPods(among: unschedulable, of: node, in: &end)
@@ -214,13 +214,13 @@ struct UndrainableNodeCheck: PreflightCheck {
     /// Returns blocking findings for scheduling rules that no single pod of the node breaks, but that its pods break
     /// together.
     private func obstacles(
-        for rules: PlacementRules,
+        for rules: PlacementRuleKinds,
         on node: Int,
         searchFailed: Bool = false,
         in end: inout WaveSearchState
     ) -> [DrainObstacle] {
         var obstacles: [DrainObstacle] = []
-        for (rule, placementRule) in PlacementRules.reportingOrder where rules.contains(placementRule) {
+        for (rule, placementRule) in PlacementRuleKinds.reportingOrder where rules.contains(placementRule) {
             guard let pod = examplePod(for: rule, on: node, in: end) else { continue }
             for reason in UnschedulableDiagnosis(context, node, [], in: &end).reasons(of: pod, rule) {
                 obstacles.append(context.obstacle(forUnschedulable: pod, on: node, reason, searchFailed: searchFailed))

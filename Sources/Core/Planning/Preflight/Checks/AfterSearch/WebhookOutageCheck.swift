@@ -36,7 +36,7 @@ struct WebhookOutageCheck: PreflightCheck {
     }
 
     private func warning(for webhooks: [AdmissionWebhook], servedBy pod: Pod) -> Finding {
-        let scope = webhooks.reduce(into: AdmissionWebhook.Scope()) { $0.formUnion($1.scope) }
+        let scope = webhooks.reduce(into: AdmissionWebhook.InterceptedRequests()) { $0.formUnion($1.scope) }
         let coversPods = !scope.isDisjoint(with: [.pods, .somePods])
         let effect: LocalizableMessage =
             scope.contains(.bindings)

@@ -32,7 +32,7 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
     private func quorumObstacle(
         _ node: Int,
         store: String,
-        _ members: [String: ControlPlane.Health],
+        _ members: [String: ControlPlane.ComponentHealth],
         voters: Int
     ) -> DrainObstacle? {
         guard members[nodeName(node)] != nil, members.count >= 3 else { return nil }
@@ -86,7 +86,7 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
     /// Returns the control-plane nodes in `nodes` that are unavailable, sorted by name. Leaves out the node `name`.
     private func unavailableMembers(
         of component: String,
-        among nodes: [String: ControlPlane.Health],
+        among nodes: [String: ControlPlane.ComponentHealth],
         except name: String
     ) -> [UnavailableControlPlaneNode] {
         nodes.filter { $0.key != name }.sorted { $0.key < $1.key }.compactMap { other, health in
@@ -128,7 +128,12 @@ extension UnavailableControlPlaneNode {
     /// Describes why a control-plane component on the node is unavailable. Nil if the component is healthy.
     ///
     /// - Parameter staticPods: The folder of the static pod manifests on the node, if the user can access it.
-    fileprivate init?(of component: String, on node: String, _ health: ControlPlane.Health, staticPods: String?) {
+    fileprivate init?(
+        of component: String,
+        on node: String,
+        _ health: ControlPlane.ComponentHealth,
+        staticPods: String?
+    ) {
         switch health {
         case .healthy: return nil
         case .notReady(let pod):

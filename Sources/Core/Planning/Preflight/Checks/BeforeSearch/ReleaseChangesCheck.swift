@@ -201,7 +201,7 @@ struct ReleaseChangesCheck: PreflightCheck {
         result.add(Finding(rule: .addOn, severity: .note, message: LocalizableMessage(check.summary), fix: fix))
     }
 
-    private func missedChecks(_ target: Version, changesMinor: Bool) -> [UpgradeCheckWithoutData] {
+    private func missedChecks(_ target: Version, changesMinor: Bool) -> [SkippedUpgradeCheck] {
         var missed = cluster.upgradeCheckData.missedChecks
         if changesMinor, let beyond = ReleaseChangeTable.kubernetes.missedCheck(for: target.minor) {
             missed.append(beyond)
@@ -209,7 +209,7 @@ struct ReleaseChangesCheck: PreflightCheck {
         for (node, reason) in cluster.upgradeCheckData.unreadNodes.sorted(by: { $0.key < $1.key }) {
             let check: LocalizableMessage = "the kubelet's arguments on \(node)"
             missed.append(
-                UpgradeCheckWithoutData(
+                SkippedUpgradeCheck(
                     check,
                     because: "\(reason)",
                     fix: "make SSH and sudo work there, and plan again"

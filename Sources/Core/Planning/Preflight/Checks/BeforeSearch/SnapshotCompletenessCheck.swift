@@ -79,7 +79,7 @@ struct SnapshotCompletenessCheck: PreflightCheck {
 }
 
 extension Finding {
-    init(_ missed: UpgradeCheckWithoutData) {
+    init(_ missed: SkippedUpgradeCheck) {
         self.init(rule: .notChecked, severity: .warning, message: missed.message, fix: missed.fix)
     }
 }

@@ -1,0 +1,15 @@
+/// The load balancer in front of the Compose hosts.
+package protocol ComposeLoadBalancer: Sendable {
+    /// Stops sending new clients to the host. Idempotent.
+    func startDraining(_ host: String) async throws
+    /// Disables the host in the load balancer once it has no open connection. After that, not even clients with a
+    /// sticky session reach the host. Idempotent.
+    ///
+    /// - Returns: false while the host has open connections.
+    func finishDraining(_ host: String) async throws -> Bool
+    /// Sends traffic to the host again. Idempotent.
+    func enable(_ host: String) async throws
+    /// False if none of the hosts is configured in the load balancer, so that draining a host would have no effect.
+    /// True if at least one is, or if this cannot be checked.
+    func knowsAny(of hosts: [String]) async throws -> Bool
+}

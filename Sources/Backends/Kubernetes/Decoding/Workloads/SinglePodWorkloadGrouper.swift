@@ -1,0 +1,108 @@
+import ClusterModel
+
+/// Finds groups of single-pod workloads that together are the only backends of a Service, such as the members of a
+/// quorum. Evenkeel limits the disruption of such workloads together, as one application.
+struct SinglePodWorkloadGrouper {
+    private let cluster: Cluster
+    private let services: ServiceIndex
+    private let singlePodWorkloads: Set<WorkloadID>
+    /// The indices of the pods to examine. Consecutive pods in the cluster's list often have the same template, and
+    /// only the first of them is included.
+    private let pods: [Int]
+
+    /// Finds the single-pod workloads that share a Service, and so form one application. Returns, for each such
+    /// workload, the sorted list of all workloads in its group, including itself.
+    ///
+    /// - Parameter selectors: the selector of each Service.
+    static func find(behind selectors: [PodID: Labels], in cluster: Cluster) -> [WorkloadID: [WorkloadID]] {
+        let singles = Set(cluster.workloads.values.filter(\.hasSinglePod).map(\.id)).union(
+            customSinglePodWorkloads(in: cluster)
+        )
+        if singles.count < 2 || selectors.isEmpty { return [:] }
+        return SinglePodWorkloadGrouper(cluster, ServiceIndex(selectors), singles).groups
+    }
+
+    /// The custom resources that own exactly one pod. Evenkeel counts the pods, because it does not read the replica
+    /// count of custom kinds. Some Kubernetes operators, such as TiDB's, create one custom resource for each member of
+    /// a database cluster.
+    private static func customSinglePodWorkloads(in cluster: Cluster) -> Set<WorkloadID> {
+        var pods: [WorkloadID: Int] = [:]
+        for row in cluster.templateRanges {
+            let pod = cluster.pods[row.lowerBound]
+            guard let id = pod.workload, !id.keepsReplicas, pod.mayBeReplica else { continue }
+            pods[id, default: 0] += row.count { !cluster.pods[$0].isFinished }
+        }
+        return Set(pods.filter { $0.value == 1 }.keys)
+    }
+
+    private init(_ cluster: Cluster, _ services: ServiceIndex, _ singlePodWorkloads: Set<WorkloadID>) {
+        self.cluster = cluster
+        self.services = services
+        self.singlePodWorkloads = singlePodWorkloads
+        pods = cluster.templateRanges.map(\.lowerBound)
+    }
+
+    /// For each single-pod workload, all workloads that are behind the same Service. If two Services share a workload,
+    /// their groups are merged.
+    private var groups: [WorkloadID: [WorkloadID]] {
+        let members = members
+        let counted = countedPods(among: Set(members.values.joined()))
+        var partners: [WorkloadID: [WorkloadID]] = [:]
+        for pods in members.values {
+            let workloads = Set(pods.filter(counted.contains).compactMap { cluster.pods[$0].workload })
+            if workloads.count < 2 { continue }
+            let joined = workloads.union(workloads.flatMap { partners[$0] ?? [] }).sorted()
+            for workload in joined { partners[workload] = joined }
+        }
+        return partners
+    }
+
+    /// The pods behind each Service, as indices. Includes only Services that select several single-pod workloads, and
+    /// no workload with more replicas.
+    private var members: [PodID: [Int]] {
+        var members: [PodID: [Int]] = [:]
+        for pod in pods {
+            guard let workload = cluster.pods[pod].workload, singlePodWorkloads.contains(workload) else { continue }
+            for service in services.selecting(cluster.pods[pod]) { members[service, default: []].append(pod) }
+        }
+        members = members.filter { $0.value.count > 1 && areMembers($0.value) }
+        if members.isEmpty { return [:] }
+        for pod in pods {
+            guard let workload = cluster.pods[pod].workload, !singlePodWorkloads.contains(workload) else { continue }
+            // Ignore Job pods: they finish by themselves.
+            if cluster.pods[pod].owner?.kind == "Job" { continue }
+            for service in services.selecting(cluster.pods[pod]) { members[service] = nil }
+        }
+        return members
+    }
+
+    /// True if the pods behind a Service seem to be members of one application, such as a quorum. Stateful pods are
+    /// always assumed to be members. Different Deployments behind one Service often have different purposes. So their
+    /// pods count as members only if all have equal resource requests.
+    private func areMembers(_ behind: [Int]) -> Bool {
+        let first = cluster.pods[behind[0]]
+        return behind.allSatisfy { cluster.pods[$0].workload?.kind != "Deployment" }
+            || behind.allSatisfy { cluster.pods[$0].requests == first.requests }
+    }
+
+    /// The pods that count toward the disruption limit that Evenkeel applies to workloads without a PDB. Pods that
+    /// share a single-node volume must move together, so only the first of them is counted.
+    private func countedPods(among pods: Set<Int>) -> Set<Int> {
+        var held: Set<ClaimID> = []
+        var counted: Set<Int> = []
+        for index in pods.sorted() {
+            let pod = cluster.pods[index]
+            if pod.startsFirst || !cluster.budgets(of: pod).isEmpty { continue }
+            let claims = cluster.volumes(of: pod).filter(\.attachesToOneNode).map(\.claim)
+            if held.isDisjoint(with: claims) { counted.insert(index) }
+            held.formUnion(claims)
+        }
+        return counted
+    }
+}
+
+extension Workload {
+    fileprivate var hasSinglePod: Bool {
+        ["StatefulSet", "Deployment"].contains(id.kind) && replicas.map { $0 < 2 } ?? false
+    }
+}

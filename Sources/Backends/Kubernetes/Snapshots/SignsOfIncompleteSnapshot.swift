@@ -1,0 +1,47 @@
+import ClusterModel
+
+/// Signs that a snapshot file lacks data which the API always returns.
+struct SignsOfIncompleteSnapshot: Hashable, Sendable {
+    /// True if the pod list has a `continue` token, so more pages exist.
+    var hasMorePods = false
+    /// True for the output of `kubectl cluster-info dump`, which has one pod list for each namespace.
+    var isDump = false
+    var podLists = 0
+    /// True if at least one node has a Ready condition.
+    var hasNodeReadiness = false
+
+    /// Every cluster has at least four built-in namespaces. `kubectl cluster-info dump` writes one pod list for each
+    /// namespace. So a dump with fewer pod lists does not cover all namespaces.
+    private static let minNamespaces = 4
+
+    /// True if the cluster seems to have pods that are not in the snapshot.
+    func isMissingPods(of collector: KubernetesObjectCollector) -> Bool {
+        if hasMorePods || isDump && podLists < Self.minNamespaces { return true }
+        let seen = Set(collector.pods.map(\.id.namespace))
+        let system = "kube-system"
+        return seen.count == 1 && collector.namespaces[system] != nil && !seen.contains(system)
+    }
+}
+
+extension KubernetesObjectCollector {
+    /// If the snapshot has no status for nodes or pods, assumes that they are Ready, and adds a warning.
+    mutating func assumeMissingStatus() {
+        hasPartialPods = gaps.isMissingPods(of: self)
+        var withoutStatus: [LocalizableMessage] = []
+        if !gaps.hasNodeReadiness, !nodes.isEmpty {
+            for index in nodes.indices { nodes[index].ready = true }
+            withoutStatus.append("nodes")
+        }
+        let placed = pods.indices.filter { pods[$0].node != nil }
+        if !placed.isEmpty, placed.allSatisfy({ pods[$0].phase == .unknown && !pods[$0].ready }) {
+            for index in placed { (pods[index].phase, pods[index].ready) = (.running, true) }
+            withoutStatus.append("pods")
+        }
+        if withoutStatus.isEmpty { return }
+        let text: LocalizableMessage =
+            "the snapshot does not say whether \(withoutStatus.joined(separator: " and ")) are Ready: they are taken to be"
+        notes.insert(
+            .remark(text, fix: "take it with `kubectl get … -o json`, which has their status", isWarning: true)
+        )
+    }
+}

@@ -1,0 +1,72 @@
+import ClusterModel
+import Planning
+import Reporting
+import Rollout
+
+/// All runs and drains that are recorded on the computer that runs Evenkeel, the newest first.
+struct RecordedRunList {
+    struct ListedRun: Encodable, Sendable {
+        var run: String
+        var cluster: String
+        var startedAt: String
+        var startedBy: String
+        var plan: String
+        var state: RunHistory.State
+        var reason: String?
+        var nodesDone: Int
+        var nodesTotal: Int
+        var lastEventAt: String?
+        /// The run's title, such as `Upgrade to v1.36.2`.
+        var title: String
+    }
+
+    let entries: [ListedRun]
+
+    init(_ histories: [RunHistory]) {
+        entries = histories.sorted { $0.record.startedAt > $1.record.startedAt }.map(Self.entry)
+    }
+
+    private static func entry(_ history: RunHistory) -> ListedRun {
+        let report = RunStatusReport(history)
+        return ListedRun(
+            run: report.run,
+            cluster: report.cluster,
+            startedAt: report.startedAt,
+            startedBy: report.startedBy,
+            plan: report.plan,
+            state: report.state,
+            reason: report.reason ?? abortReason(of: history),
+            nodesDone: report.nodesDone,
+            nodesTotal: report.nodesTotal,
+            lastEventAt: history.events.last.map { "\($0.at)" },
+            title: history.plan.request.title
+        )
+    }
+
+    /// Returns the text "aborted by USER", with the name of the user who aborted the run. Nil if the run was not
+    /// aborted.
+    private static func abortReason(of history: RunHistory) -> String? {
+        history.events.reversed().lazy.compactMap {
+            if case .aborting(let user) = $0.event { "aborted by \(user)" } else { nil }
+        }.first
+    }
+
+    /// Renders a table with one line for each run.
+    func text(_ style: TextLayoutOptions) -> String {
+        if entries.isEmpty { return "no runs" }
+        var table = TextTable([
+            .left("BEGUN"), .left("WHAT"), .left("STATE"), .right("NODES"), .left("BY", isExtra: true),
+            .left("CLUSTER", isExtra: true), .left("WHY", mayShrink: true), .left("RUN"),
+        ])
+        for entry in entries {
+            let cells = [
+                Instant(text: entry.startedAt).map(style.clock.dateAndTime) ?? entry.startedAt, entry.title,
+                entry.state.text,
+                "\(entry.nodesDone) of \(entry.nodesTotal)", entry.startedBy, entry.cluster, entry.reason ?? "",
+                entry.run,
+            ]
+            table.add(cells.map { TextTable.Cell($0) })
+        }
+        return String(table.render(width: style.width, color: style.usesColor).dropLast())
+    }
+}

@@ -1,0 +1,20 @@
+import ClusterModel
+import Planning
+import Reporting
+
+extension PastRunDurations {
+    /// A sentence that lists the durations on which the plan's time estimate is based.
+    var assumptions: String {
+        let steps = estimates()
+        let source =
+            switch maintenanceCount {
+            case 0: ""
+            case 1..<Self.minSamples:
+                "; earlier runs measured \(maintenanceCount.counted("node")), and \(Self.minSamples) are needed"
+            default: "; measured on \(maintenanceCount) nodes in earlier runs"
+            }
+        return
+            "Time: \(steps.round.text) for each round of evictions, \(steps.maintenance.text) for the playbook on a node, "
+            + "\(steps.recovery.text) until the workloads have recovered after a wave\(source)."
+    }
+}

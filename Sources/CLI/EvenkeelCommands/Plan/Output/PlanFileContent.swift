@@ -1,0 +1,224 @@
+import Availability
+import ClusterModel
+import Config
+import Foundation
+import Planning
+import Reporting
+import Support
+
+/// The content of a plan file: the plan, and the notes that are only shown to users.
+struct PlanFileContent: Encodable {
+    var plan: Plan
+    var notes: PlanNotes
+
+    init(plan: Plan, notes: PlanNotes) { (self.plan, self.notes) = (plan, notes) }
+
+    func encode(to encoder: any Encoder) throws {
+        try PlanFile(plan).encode(to: encoder)
+        try notes.encode(to: encoder)
+    }
+
+    /// Writes the document to `file` atomically, replacing its content.
+    func write(to file: String) throws {
+        var text = try text
+        text += "\n"
+        do { try UserOutputFile(file).write(Data(text.utf8)) } catch {
+            DebugLog.dropped(error)
+            throw UserError(
+                "--save \(file): cannot be written: name a file in a folder that is there and is yours"
+            )
+        }
+    }
+}
+
+extension PlanFileContent {
+    /// Encodes the plan file without the pod moves (which pod goes from which node to which). Each wave gets an empty
+    /// list of moves.
+    private struct DocumentWithoutPodMoves: Encodable {
+        var document: PlanFileContent
+
+        func encode(to encoder: any Encoder) throws {
+            try PlanFile(document.plan, hasMoves: false).encode(to: encoder)
+            try document.notes.encode(to: encoder)
+        }
+    }
+
+    /// The document as JSON, exactly as ``Console/json(_:)`` would write it.
+    ///
+    /// A big plan lists a hundred thousand pod moves from one node to another, and `JSONEncoder` is too slow for so
+    /// many. So the document is encoded without the moves, which are then inserted as text.
+    var text: String {
+        get throws {
+            let lines = try Console.json(DocumentWithoutPodMoves(document: self)).utf8
+                .split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+            // Find the lines with the `moves` key. Matching whole lines is safe, because a JSON string cannot contain a
+            // raw line break.
+            let movesLineIndices = lines.indices.filter { lines[$0].elementsEqual("      \"moves\" : [".utf8) }
+            // Check that no pod or node name needs JSON escaping, because the pod moves are written as plain text.
+            // Valid Kubernetes names never need escaping.
+            let arePlain = plan.waves.lazy.flatMap(\.moves).allSatisfy { move in
+                move.pod.namespace.needsNoJSONEscaping && move.pod.name.needsNoJSONEscaping
+                    && move.from.needsNoJSONEscaping && move.to.needsNoJSONEscaping
+            }
+            guard arePlain, movesLineIndices.count == plan.waves.count else { return try Console.json(self) }
+            var text = ""
+            text.reserveCapacity(plan.waves.reduce(0) { $0 + $1.moves.count } * Self.lengthOfMove)
+            var next = 0
+            for (index, wave) in zip(movesLineIndices, plan.waves) {
+                for line in lines[next...index] { text += "\(Substring(line))\n" }
+                if wave.moves.isEmpty { text += "\n" } else { Self.add(wave.moves, to: &text) }
+                // Skip the empty line between the brackets of the empty array.
+                next = index + 2
+            }
+            text += lines[next...].map { String(Substring($0)) }.joined(separator: "\n")
+            return text
+        }
+    }
+
+    /// The approximate size of the JSON text for one pod move (a pod with its old and new node), in bytes.
+    private static let lengthOfMove = 160
+
+    /// Appends the JSON text of the pod moves to `text`. The text is appended in small pieces, because string
+    /// interpolation would allocate a dozen strings for each move.
+    private static func add(_ moves: [PlannedPodMove], to text: inout String) {
+        for (index, move) in moves.enumerated() {
+            text += "        {\n          \"from\" : \""
+            text += move.from
+            text += "\",\n          \"pod\" : \""
+            text += move.pod.namespace
+            text += "/"
+            text += move.pod.name
+            text += "\",\n          \"to\" : \""
+            text += move.to
+            text += index == moves.count - 1 ? "\"\n        }\n" : "\"\n        },\n"
+        }
+    }
+}
+
+extension String {
+    fileprivate var needsNoJSONEscaping: Bool {
+        func isPlain(_ byte: UInt8) -> Bool {
+            byte >= 0x20 && byte < 0x7F && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "\\")
+        }
+        // For speed, check all bytes without stopping at the first bad one. The compiler can vectorize such a loop.
+        let isPlainAtOnce = utf8.withContiguousStorageIfAvailable { $0.reduce(true) { $0 && isPlain($1) } }
+        return isPlainAtOnce ?? utf8.allSatisfy(isPlain)
+    }
+}
+
+/// Information for users in a plan file. Programs that read the plan ignore it. Keys without a value are omitted.
+struct PlanNotes: Codable {
+    /// How much of its error budget each service level objective (SLO) is expected to use during the run. Nil if there
+    /// are no objectives.
+    var objectives: [ErrorBudgetForecast]?
+    /// The maintenance windows in which the plan's waves would be executed, if the run started right after planning.
+    /// Nil if maintenance is allowed at any time.
+    var windows: [PlannedMaintenanceWindow]?
+    /// The metadata that the replacement node gets from the old node, such as `label pool=gpu`.
+    var inherited: [String]?
+    /// The expected result of rebalancing, which spreads pods over the nodes again after the last wave. Nil if the plan
+    /// has no rebalancing.
+    var rebalance: RebalanceSummary?
+    /// The words that Swarm or ECS use instead of "pod" and "PDB", for messages. Nil for Kubernetes.
+    var terms: OrchestratorWording?
+    /// The command-line options that `evenkeel run` needs to reach the cluster for which the plan was made. They are
+    /// stored as the user typed them.
+    var runOptions: [String]?
+    /// Whether the nodes' machines were checked over SSH during planning. Nil in plans that older Evenkeel releases
+    /// have written.
+    var machinesChecked: Bool?
+    /// The files and images that the playbook needs, as reported by the nodes.
+    var requiredFiles: [RequiredPlaybookArtifact]?
+    /// The name of a built-in playbook to suggest to the user, if the plan has no playbook.
+    var suggestedPlaybook: String?
+    /// The nodes on which the playbook's `needed` script has found nothing to do.
+    var upToDate: [String]?
+    /// A hash of the waves as the planner validated them, to detect later edits. See ``Planning/Plan/fingerprint``.
+    private var provenFingerprint: String?
+
+    /// Creates empty notes.
+    init() {}
+
+    private enum CodingKeys: String, CodingKey {
+        case objectives, windows, inherited, rebalance, terms, runOptions, machinesChecked, requiredFiles,
+            suggestedPlaybook, upToDate
+        case provenFingerprint = "proven"
+    }
+}
+
+/// A maintenance window that a run needs.
+struct PlannedMaintenanceWindow: Codable {
+    /// The time at which the maintenance window opens, as RFC 3339 in UTC.
+    var opens: String
+    var closes: String
+    /// The numbers of the waves in this window.
+    var waves: [Int]
+}
+
+extension PlanNotes {
+    /// Creates the notes for a plan.
+    ///
+    /// - Parameters:
+    ///   - estimates: the expected durations, used to assign the waves to maintenance windows.
+    ///   - measured: the durations that earlier runs measured.
+    ///   - runOptions: the command-line options that `evenkeel run` needs, as the user typed them.
+    init(
+        on plan: Plan,
+        _ settings: Settings,
+        in cluster: Cluster,
+        _ estimates: WaveDurationEstimates,
+        measured: WaveDurationEstimates,
+        runOptions: [String]
+    ) throws {
+        let objectives = ErrorBudgetForecast.of(plan, settings, on: cluster, measured)
+        self.objectives = objectives.isEmpty ? nil : objectives
+        windows = try PlannedMaintenanceWindow.all(plan, settings, on: cluster, estimates)
+        if case .replace(let name, let replacementNode?) = plan.request.purpose, !plan.waves.isEmpty {
+            inherited = cluster.node(name).flatMap { node in
+                cluster.node(replacementNode).map { cluster.metadataToCopy(of: node).missing(on: $0).lines }
+            }
+        }
+        if plan.policy.rebalance, !plan.waves.isEmpty { rebalance = RebalanceSummary(after: plan, in: cluster) }
+        terms = cluster.wording == OrchestratorWording() ? nil : cluster.wording
+        self.runOptions = runOptions.isEmpty ? nil : runOptions
+        provenFingerprint = plan.fingerprint
+    }
+
+    /// True if the waves were edited after the planner validated them. False if the plan file has no fingerprint (a
+    /// hash of the waves).
+    func isOutdated(by plan: Plan) -> Bool { provenFingerprint.map { $0 != plan.fingerprint } ?? false }
+}
+
+extension Plan {
+    /// An FNV-1a hash of the waves with their nodes and moves. It detects accidental edits, not deliberate tampering.
+    fileprivate var fingerprint: String {
+        var hash: UInt64 = 0xCBF2_9CE4_8422_2325
+        func add(_ text: String) {
+            for byte in text.utf8 { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01B3 }
+            hash = (hash ^ 0xFF) &* 0x100_0000_01B3
+        }
+        for wave in waves {
+            add("\(wave.number) \(wave.rounds)")
+            wave.nodes.forEach(add)
+            for move in wave.moves { [move.pod.namespace, move.pod.name, move.from, move.to].forEach(add) }
+        }
+        return String(hash, radix: 16)
+    }
+}
+
+extension ErrorBudgetForecast {
+    /// Returns a forecast for each service level objective (SLO) that selects a workload of the cluster.
+    static func of(
+        _ plan: Plan,
+        _ settings: Settings,
+        on cluster: Cluster,
+        _ estimates: WaveDurationEstimates
+    ) -> [ErrorBudgetForecast] {
+        if settings.objectives.isEmpty { return [] }
+        let forecast = PlanForecast(plan, on: cluster, estimates)
+        let labels = cluster.labelsOfWorkloads
+        return settings.objectives.compactMap {
+            ErrorBudgetForecast(WorkloadSLO($0, labels: labels), forecast, in: cluster)
+        }
+    }
+}

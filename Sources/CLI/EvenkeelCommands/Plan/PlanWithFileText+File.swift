@@ -1,0 +1,65 @@
+import BackendAPI
+import Execution
+import Foundation
+import LibCrypto
+import Planning
+import Support
+
+extension PlanWithFileText {
+    /// Reads a plan from a file.
+    ///
+    /// - Throws: ``UserError`` if the file is not a plan.
+    static func read(_ path: String) throws -> PlanWithFileText {
+        guard let data = try UserInputFile.contents(of: path, limit: UserInputFile.largeMaxBytes) else {
+            throw UserError("\(path): there is no such plan: write one with `evenkeel plan … --save FILE`")
+        }
+        if data.isEmpty { throw UserError("\(path): is empty: save the plan again") }
+        return try PlanWithFileText(text: try TextFileDecoder.decode(data, of: path), named: path)
+    }
+
+    /// Reads a plan from a file, in order to execute the plan.
+    ///
+    /// - Throws: ``UserError`` if the file is not a plan, or if the plan has the placeholder names of an anonymized
+    ///   snapshot.
+    static func readForRun(_ path: String) throws -> PlanWithFileText {
+        let source = try read(path)
+        if source.plan.anonymizedAt == nil { return source }
+        throw UserError(
+            "\(path): was made from an anonymous snapshot: send it to the agent with `evenkeel order make`, or put the "
+                + "true names in with "
+                + "`evenkeel verify \(ShellCommandText.quoted(path)) --names names.tsv --save site-plan.json`"
+        )
+    }
+
+    /// Restores the real object names in a plan that was made from an anonymized snapshot. `path` is the list of names
+    /// that `evenkeel snapshot --names` has written.
+    ///
+    /// - Throws: ``UserError`` if the file is not such a list, or belongs to another snapshot.
+    func restored(withNamesIn path: String) throws -> PlanWithFileText {
+        guard let data = try UserInputFile.contents(of: path),
+            let names = AnonymizedNameMap(text: try TextFileDecoder.decode(data, of: path))
+        else {
+            throw UserError(
+                "\(path): is not a list of names: name the file that `evenkeel snapshot --names` has written"
+            )
+        }
+        do { return try restored(with: names) } catch let userError as UserError {
+            throw UserError("\(path): \(userError)")
+        }
+    }
+
+    /// Returns the SHA-256 of the text in hexadecimal, which identifies a plan.
+    static func digest(of text: String) -> String { SHA256.digest(of: text.utf8).hexadecimal }
+}
+
+extension EmbeddedPlaybook {
+    /// The SHA-256 of the playbook's text and input values, in hexadecimal. It identifies what runs on the nodes. For a
+    /// playbook without inputs and includes, it equals the SHA-256 of the playbook's file.
+    var digest: String {
+        // The digest covers the playbook's text, followed by its inputs. Separate them with zero bytes, which YAML
+        // never contains. Otherwise two different pairs of playbook and inputs could join to the same text, and have
+        // the same digest.
+        let values = inputs.sorted { $0.key < $1.key }.map { "\0\($0.key)=\($0.value)" }
+        return PlanWithFileText.digest(of: text + values.joined())
+    }
+}

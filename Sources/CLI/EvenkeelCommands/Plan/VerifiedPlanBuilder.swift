@@ -1,0 +1,101 @@
+import ClusterModel
+import Config
+import Planning
+import Reporting
+import Support
+
+/// Creates the plan for a request, and verifies that the plan is safe.
+struct VerifiedPlanBuilder: Sendable {
+    private let cluster: Cluster
+    private let settings: Settings
+    private let playbook: ChosenPlaybook?
+    private let measured: PastRunDurations
+    /// Runs the preflight checks on the nodes over SSH. Nil if the plan is made without SSH.
+    var preflight: SSHPreflightChecks?
+    /// Findings from checks that have already run on the nodes over SSH.
+    var machineFindings: [Finding] = []
+
+    /// Creates the plan maker for one cluster.
+    ///
+    /// - Parameter measured: the durations measured in earlier runs, used for the plan's time estimates.
+    init(
+        on cluster: Cluster,
+        _ settings: Settings,
+        _ playbook: ChosenPlaybook?,
+        _ measured: PastRunDurations
+    ) {
+        (self.cluster, self.settings, self.playbook, self.measured) = (cluster, settings, playbook, measured)
+    }
+
+    /// Returns the plan together with its notes for the user.
+    ///
+    /// - Parameter runOptions: the command-line options with which a run reaches the same cluster.
+    /// - Throws: ``UserError`` if the plan fails verification, or the playbook cannot execute it.
+    func document(
+        of request: PlanRequest,
+        _ policy: MaintenancePolicy,
+        at now: Instant,
+        runOptions: [String]
+    ) async throws -> PlanFileContent {
+        var estimates = measured.estimates()
+        estimates.drainTimeout = settings.timeouts.drain / .seconds(1)
+        estimates.overlapsWaves = settings.policy.pace == .eager
+        var planner = Planner(
+            cluster: cluster,
+            policy: accepting(ownCordonsIn: request, policy, at: now),
+            request: request,
+            playbook: playbook?.attached,
+            createdAt: now,
+            estimates: estimates
+        )
+        let progressNotice = ProgressNotice.forTerminal(MonotonicWallClock())
+        let fit = PlaybookRequirementCheck(request, in: cluster)
+        let unmet = try playbook.map { try fit.findings(of: $0.playbook) } ?? []
+        planner.machineFindings = machineFindings + unmet
+        var best = try await progressNotice.during("searching for the best order") { [planner] in planner.plan() }
+        try playbook?.checkVersions(of: best)
+        // Skip the preflight checks if no node meets the playbook's requirements. The checks would only report the same
+        // problem again.
+        let fitsNoNode = best.waves.isEmpty && best.obstacles.contains { $0.rule == .playbookRequirement }
+        let checked = fitsNoNode ? nil : try await preflight?.check(best, playbook, in: cluster)
+        if let found = checked?.findings, !found.isEmpty {
+            planner.machineFindings += found
+            best = try await progressNotice.during("searching for the best order") { [planner] in planner.plan() }
+        }
+        let plan = try await progressNotice.during("proving the plan") { [planner, best] in
+            try planner.verified(best, on: cluster).recordingNodeUIDs(of: cluster)
+        }
+        var notes = try PlanNotes(
+            on: plan,
+            settings,
+            in: cluster,
+            estimates,
+            measured: measured.estimates(),
+            runOptions: runOptions
+        )
+        notes.machinesChecked = checked != nil
+        notes.requiredFiles = checked.flatMap { $0.requiredFiles.isEmpty ? nil : $0.requiredFiles }
+        if playbook == nil { notes.suggestedPlaybook = try fit.suggestion() }
+        return PlanFileContent(plan: plan, notes: notes)
+    }
+
+    /// Lets the plan include the selected nodes that the current user has already cordoned. Normally a cordoned node
+    /// causes a finding that keeps the node out of the plan. So this adds a waiver (an acceptance of that finding) to
+    /// the policy for each such node. These nodes stay cordoned after the run.
+    private func accepting(
+        ownCordonsIn request: PlanRequest,
+        _ policy: MaintenancePolicy,
+        at now: Instant
+    ) -> MaintenancePolicy {
+        var policy = policy
+        let own = cluster.nodes.filter {
+            $0.unschedulable && $0.cordonOwner == CurrentUser.name && request.includes($0)
+        }
+        policy.waivers += own.map {
+            .ownCordon(of: $0.name, by: CurrentUser.name, expires: now + Self.ownCordonWaiverDuration)
+        }
+        return policy
+    }
+
+    private static let ownCordonWaiverDuration: Duration = .seconds(30 * 86_400)
+}

@@ -1,0 +1,57 @@
+import Availability
+import ClusterModel
+import Reporting
+import Rollout
+import Storage
+
+/// Finds the start and the end of outages that lie only partly in a report's period. For that, loads health data from
+/// before and after the period.
+struct OutageStartAndEndFinder {
+    let journal: SQLiteJournal
+    /// The path of the journal.
+    let file: String
+    let window: TimeRange
+    let now: Instant
+
+    /// Adds the health data of `workloads` that runs and `evenkeel watch` recorded outside the report's period. Returns
+    /// false if no outage crosses the start or the end of the period.
+    func add(
+        to entries: inout [AvailabilityHistory.JournaledRun],
+        _ watch: inout RecordedClusterHealth,
+        of workloads: (start: Set<WorkloadID>, end: Set<WorkloadID>)
+    ) async throws -> Bool {
+        let all = workloads.start.union(workloads.end)
+        if all.isEmpty { return false }
+        let observations = try HealthObservationDatabase.openForReading(
+            path: HealthObservationDatabase.path(beside: file)
+        )
+        let seen = try await observations?.history(of: all) ?? [:]
+        watch.workloads.merge(seen) { $1 }
+        let runs = entries.indices.filter { entries[$0].samples.isEmpty }.map { index in
+            (index: index, time: entries[index].interval(now: now))
+        }.sorted { $0.time.start < $1.time.start }
+        let earlier = runs.filter { $0.time.end <= window.start }.map(\.index)
+        let later = runs.filter { $0.time.start >= window.end }.map(\.index)
+        try await addSamples(of: workloads.start, to: &entries, earlier.reversed())
+        try await addSamples(of: workloads.end, to: &entries, later)
+        return true
+    }
+
+    /// Searches the given runs for the start or the end of an outage. Reads the health samples of one run after
+    /// another, until each workload has a sample in which it is not down.
+    private func addSamples(
+        of workloads: Set<WorkloadID>,
+        to entries: inout [AvailabilityHistory.JournaledRun],
+        _ runs: [Int]
+    ) async throws {
+        var sought = workloads
+        for index in runs {
+            if sought.isEmpty { return }
+            let samples = try await journal.samples(of: entries[index].run.id, about: sought)
+            entries[index].samples = samples
+            for sample in samples where sample.observed && (sample.healthy > 0 || sample.wanted == 0) {
+                if case .workload(let id) = sample.subject { sought.remove(id) }
+            }
+        }
+    }
+}

@@ -1,0 +1,155 @@
+import ClusterModel
+
+/// Tests whether a node could be drained in an earlier wave of a plan.
+struct EarlierWaveFeasibility {
+    private let plan: Plan
+    private let index: Int
+    private let name: String
+    private let plannedWave: Wave
+    private let cluster: Cluster
+    private let controlPlane: ControlPlane
+    private var wave: Wave { plan.waves[index] }
+
+    /// Prepares a test of whether the node `name` could be drained in the earlier wave at `index`. `plannedWave` is the
+    /// index of the wave in which the plan drains the node now.
+    init(_ plan: Plan, at index: Int, adding name: String, from plannedWave: Int, in cluster: Cluster) {
+        self.plan = plan
+        self.index = index
+        self.name = name
+        self.plannedWave = plan.waves[plannedWave]
+        self.cluster = cluster
+        controlPlane = cluster.controlPlane
+    }
+
+    func verdict(computesCost: Bool) -> NodeExplanation.Verdict {
+        if let (rule, why) = quickRejection { return .forbidden(by: rule, why: why) }
+        // The node `name` is being added to this wave, so it can no longer receive pods. Drop the pod moves that lead
+        // to this node. Those pods get new target nodes below.
+        let kept = wave.moves.filter { $0.to != name }
+        if let violation = firstViolation(moves: kept, asksForMoves: false) { return forbidden(by: violation) }
+        let displaced = wave.moves.filter { $0.to == name }
+        let (found, unschedulable) = PodPlacementSearch(cluster, leaving: nodes).findMoves(
+            for: name,
+            displaced,
+            keeping: kept
+        )
+        var rejection = unschedulable.map { NodeExplanation.Verdict.forbidden(by: .capacity, why: $0) }
+        var moves = kept + found
+        if rejection == nil, let violation = firstViolation(moves: moves) { rejection = forbidden(by: violation) }
+        if let first = rejection {
+            // The enlarged wave is not valid while its pods keep their planned target nodes. Try again with new target
+            // nodes for all pods of the wave.
+            guard let fresh = replannedMoves(), firstViolation(moves: fresh) == nil else { return first }
+            moves = fresh
+        }
+        return .possible(computesCost ? cost(with: moves) : nil)
+    }
+
+    private var nodes: [String] { wave.nodes + [name] }
+
+    /// The plan request, adjusted for this wave. In an upgrade over several minor versions, the target is the version
+    /// that this wave installs, and not the final version.
+    private var request: PlanRequest {
+        var waveRequest = plan.request
+        if let version = wave.version { waveRequest.purpose = .upgrade(to: version) }
+        return waveRequest
+    }
+
+    /// A reason why the node cannot join the earlier wave, if one can be found without checking pods.
+    private var quickRejection: (NodeExplanation.BlockingRule, String)? {
+        if let version = wave.version, let wanted = plannedWave.version, version != wanted {
+            return (.version, "it takes its nodes to \(version), and \(name) goes to \(wanted)")
+        }
+        let watched = plan.waves[..<index].filter(\.isCanary).flatMap(\.nodes).count
+        if wave.isCanary, let canary = plan.policy.canary, watched + nodes.count > canary.nodes {
+            return (.canary, "it is the canary, kept to \(canary.nodes) of the nodes")
+        }
+        if let alone = controlPlaneRejection { return (.controlPlane, alone) }
+        let limit = plan.policy.nodesOut(of: cluster.nodes.count)
+        if nodes.count > limit { return (.maxOut, "it is full: \(wave.nodes.count) of \(limit) nodes allowed out") }
+        return nil
+    }
+
+    /// The reason why the node cannot join the earlier wave, if a control-plane node would then share the wave with
+    /// other nodes. A control-plane node must be drained alone.
+    private var controlPlaneRejection: String? {
+        let member = wave.nodes.first(where: controlPlane.contains)
+        switch (controlPlane.contains(name), member) {
+        case (true, let member?): return "control-plane nodes leave one at a time, and \(member) is out then"
+        case (false, let member?): return "control-plane node \(member) is out then, and leaves alone"
+        case (true, nil): return "\(name) is of the control plane and leaves alone"
+        case (false, nil): return nil
+        }
+    }
+
+    /// Adds the node to the earlier wave, runs the plan verifier on that wave, and returns the first violation.
+    ///
+    /// - Parameter asksForMoves: If true, an evicted pod that has no entry in `moves` is a violation.
+    private func firstViolation(moves: [PlannedPodMove], asksForMoves: Bool = true) -> PlanViolation? {
+        var trial = plan
+        trial.request = request
+        trial.policy.canary = nil
+        trial.waves = [
+            Wave(number: wave.number, rounds: wave.rounds, nodes: nodes, moves: moves, version: wave.version)
+        ]
+        return PlanVerifier(cluster: cluster, policy: trial.policy, request: request).violations(of: trial)
+            .first { violation in
+                if case .move(_, .missing, _) = violation { asksForMoves } else { true }
+            }
+    }
+
+    private func forbidden(by violation: PlanViolation) -> NodeExplanation.Verdict {
+        .forbidden(by: violation.blockingRule, why: violation.text)
+    }
+
+    /// Finds new target nodes for all pods of the earlier wave, including the pods of the added node. Nil if all these
+    /// nodes cannot be drained in one wave.
+    private func replannedMoves() -> [PlannedPodMove]? {
+        let fresh = planned(nodes, in: cluster)
+        return fresh.waves.count == 1 && Set(fresh.nodes) == Set(nodes) ? fresh.waves.first?.moves : nil
+    }
+
+    private func planned(_ names: [String], in cluster: Cluster) -> Plan {
+        var narrowed = request
+        narrowed.nodeNames = names
+        var policy = plan.policy
+        policy.canary = nil
+        var planner = HopPlanner(cluster: cluster, policy: policy, request: narrowed, createdAt: plan.createdAt)
+        planner.detail = .waves
+        return planner.plan()
+    }
+
+    /// How many more waves and evictions the plan would need if the node were drained in the earlier wave. In an
+    /// upgrade over several minor versions, only the waves that install the same version are compared.
+    private func cost(with moves: [PlannedPodMove]) -> NodeExplanation.PlanCostIncrease {
+        var state = PredictedClusterState(cluster, request: request)
+        var together = wave
+        together.nodes = nodes
+        together.moves = moves
+        state.apply(together)
+        let stage = plan.waves[index...].filter { $0.version == wave.version }
+        let remaining = stage.dropFirst().flatMap(\.nodes).filter { $0 != name }
+        let rest = remaining.isEmpty ? [] : planned(remaining, in: state.cluster).waves
+        func sum(_ waves: some Sequence<Wave>, _ value: (Wave) -> Int) -> Int { waves.reduce(0) { $0 + value($1) } }
+        return NodeExplanation.PlanCostIncrease(
+            waves: 1 + rest.count - stage.count,
+            rounds: wave.rounds + sum(rest, \.rounds) - sum(stage, \.rounds),
+            evictions: moves.count + sum(rest) { $0.moves.count } - sum(stage) { $0.moves.count },
+            nodesLeftOut: remaining.count - sum(rest) { $0.nodes.count }
+        )
+    }
+}
+
+extension PlanViolation {
+    fileprivate var blockingRule: NodeExplanation.BlockingRule {
+        switch self {
+        case .wave(.severalZones, _): .zone
+        case .wave(.tooManyNodes, _): .maxOut
+        case .controlPlane: .controlPlane
+        case .skew: .versionSkew
+        case .budget, .rounds: .budget
+        case .capacity, .target: .capacity
+        default: .other
+        }
+    }
+}

@@ -1,0 +1,49 @@
+import ClusterModel
+
+/// Blocks the replacement of a node if the replacement node is missing or cannot take its pods.
+struct NodeReplacementCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        guard case .replace(_, let replacement?) = context.request.purpose else { return result }
+        guard let index = context.indexed.nodeIndex[replacement] else {
+            // The replacement node does not exist. Block the nodes without a finding, because `UnknownNodeNameCheck`
+            // reports the unknown name.
+            result.blockedNodes = nodes
+            return result
+        }
+        if !context.indexed.isSchedulable[index] {
+            let state: LocalizableMessage = cluster.nodes[index].ready ? "is \(wording.cordoned)" : "is not Ready"
+            for node in nodes {
+                result.add(
+                    DrainObstacle(
+                        node: node,
+                        rule: .nodeNotReady,
+                        subjects: [],
+                        message: "\(replacement) \(state), and is to take the place of \(nodeName(node))",
+                        fix: "wait until \(replacement) is Ready and schedulable"
+                    )
+                )
+            }
+        } else if let evicted = cluster.podsEvictedByTaints(from: replacement).first {
+            // The replacement node gets the taints of the old node. A `NoExecute` taint would evict pods from the
+            // replacement node regardless of PDBs, so block the replacement.
+            for node in nodes {
+                result.add(
+                    DrainObstacle(
+                        node: node,
+                        rule: .nodeNotReady,
+                        pod: evicted.id,
+                        subjects: [],
+                        message:
+                            "\(replacement) is to take over the taints of \(nodeName(node)), which would end its own \(evicted.id)",
+                        fix: "empty it first: `evenkeel drain \(replacement)`, then `evenkeel uncordon \(replacement)`"
+                    )
+                )
+            }
+        }
+        return result
+    }
+}

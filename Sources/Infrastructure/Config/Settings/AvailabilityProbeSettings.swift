@@ -1,0 +1,65 @@
+/// A probe that repeatedly checks a workload's availability from outside.
+package struct AvailabilityProbeSettings: Hashable, Sendable {
+    package enum ProbeMethod: Hashable, Sendable {
+        /// The URL answers with one of these statuses and, if `body` is set, with that text in the body.
+        case http(url: String, statuses: ClosedRange<Int>, body: String?)
+        /// The port accepts a TCP connection.
+        case tcp(host: String, port: Int)
+        /// The command exits with 0. It runs in `/bin/sh`.
+        case command(String)
+        /// Every value of the query is at least `atLeast`. Prometheus is queried when a report is created.
+        case prometheus(query: String, server: String, atLeast: Double)
+        /// The cluster's API server reports that it is ready.
+        case api
+    }
+
+    /// The API server probe. Every run and every `evenkeel watch` includes it automatically.
+    package static let controlPlane = AvailabilityProbeSettings(
+        workload: "kube-system/control-plane",
+        name: "API",
+        target: .api,
+        interval: .seconds(5),
+        timeout: .seconds(4)
+    )
+
+    /// The workload whose availability the probe measures, as `NAMESPACE/NAME`.
+    package var workload: String
+    package var name: String
+    package var target: ProbeMethod
+    package var interval: Duration
+    /// The timeout for one check. A check that takes longer counts as failed.
+    package var timeout: Duration
+    /// The node through which the probe runs, over SSH. Nil to run the probe from the computer that runs Evenkeel.
+    package var via: String?
+
+    package init(
+        workload: String,
+        name: String,
+        target: ProbeMethod,
+        interval: Duration = .seconds(1),
+        timeout: Duration = .seconds(2),
+        via: String? = nil
+    ) {
+        self.workload = workload
+        self.name = name
+        self.target = target
+        self.interval = interval
+        self.timeout = timeout
+        self.via = via
+    }
+
+    /// True if Evenkeel itself sends the probe's requests. False for a Prometheus query: Evenkeel reads those results
+    /// later, when it creates a report.
+    package var isActive: Bool { if case .prometheus = target { false } else { true } }
+
+    /// The kind of probe: `http`, `tcp`, `command`, `prometheus` or `api`.
+    package var source: String {
+        switch target {
+        case .http: "http"
+        case .tcp: "tcp"
+        case .command: "command"
+        case .prometheus: "prometheus"
+        case .api: "api"
+        }
+    }
+}

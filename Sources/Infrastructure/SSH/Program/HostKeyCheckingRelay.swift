@@ -1,0 +1,176 @@
+import NIOCore
+import NIOPosix
+
+/// Relays bytes between the `ssh` program and a server. So `ssh` reaches the server as Evenkeel does: with the same
+/// address, jump hosts and ProxyCommand. Use the relay on one event loop only.
+///
+/// The server sends its host key unencrypted. The relay checks that key by the same rules as for libssh2, before `ssh`
+/// sees it. `ssh` then verifies that the server owns that key.
+final class HostKeyCheckingRelay: SSHTransportDelegate {
+    let endpoint: SSHEndpoint
+    let loop: any EventLoop
+    weak var transport: (any SSHTransport)?
+    var noBannerError: () -> SSHError
+    /// True if the connection to the server cannot take more data now. The relay ignores this flag, because the flow
+    /// control of the SSH channels already limits how much `ssh` writes.
+    var isCongested = false
+    /// Fulfilled when `ssh` has exited.
+    let ended: EventLoopPromise<Void>
+    /// Throws if the server's host key is not trusted.
+    private let verifyHostKey: (SSHPublicKey) throws -> Void
+    private var handshakeParser = SSHHandshakeParser()
+    private var isHostKeyVerified = false
+    /// Bytes from the server that are not yet passed to `ssh`.
+    private var bufferedBytes = ByteBuffer()
+    private var process: ProxyCommandProcess?
+    private var program: (any Channel)?
+    private var isTransportClosed = false
+    private var login: EventLoopPromise<Void>?
+    private var deadline: Scheduled<Void>?
+    /// The reason why the login failed. Nil if only `ssh` knows the reason.
+    private var cause: (any Error)?
+
+    init(_ endpoint: SSHEndpoint, on loop: any EventLoop, verifyHostKey: @escaping (SSHPublicKey) throws -> Void) {
+        self.endpoint = endpoint
+        self.loop = loop
+        self.verifyHostKey = verifyHostKey
+        noBannerError = { .noBanner(endpoint) }
+        ended = loop.makePromise()
+    }
+
+    // MARK: The connection to the server
+
+    func append(_ bytes: ByteBuffer) {
+        handshakeParser.append(bytes)
+        bufferedBytes.writeImmutableBuffer(bytes)
+    }
+
+    func drive() {
+        if !isHostKeyVerified, let key = handshakeParser.hostKey {
+            do { try verifyHostKey(key) } catch { return abort(error) }
+            isHostKeyVerified = true
+        }
+        guard let program, bufferedBytes.readableBytes > 0 else { return }
+        program.writeAndFlush(bufferedBytes, promise: nil)
+        bufferedBytes = ByteBuffer()
+    }
+
+    /// Called when the connection to the server has closed. Closes the input of `ssh`, which then prints its error and
+    /// exits.
+    func transportClosed(reason: String?) {
+        guard !isTransportClosed else { return }
+        isTransportClosed = true
+        drive()
+        if !handshakeParser.hasBanner { cause = cause ?? noBannerError() }
+        if let program { program.close(mode: .output, promise: nil) } else { end() }
+    }
+
+    func disconnect() { abort(SSHError.connectionClosed(endpoint)) }
+
+    /// Ends `ssh` and closes the connection.
+    func abort(_ error: any Error) {
+        cause = cause ?? error
+        transport?.close()
+        if let program { program.close(promise: nil) } else { end() }
+    }
+
+    // MARK: The connection to the `ssh` program
+
+    /// Starts `ssh` and waits until it has logged in.
+    func logIn(_ command: String, master: String, _ timeouts: SSHTimeouts, _ promise: EventLoopPromise<Void>) {
+        if let cause { return promise.fail(cause) }
+        login = promise
+        let process: ProxyCommandProcess
+        do { process = try ProxyCommandProcess(command, by: "/bin/sh") } catch {
+            return abort(SSHError.localSetupFailed(endpoint, reason: "the program ssh does not start: \(error.reason)"))
+        }
+        self.process = process
+        setTimeout(timeouts.handshake) { self.handshakeParser.hasBanner ? .keyExchange : .banner }
+        NIOPipeBootstrap(group: loop)
+            .channelInitializer { [bound = NIOLoopBound(self, eventLoop: loop)] channel in
+                channel.eventLoop.makeCompletedFuture {
+                    try channel.pipeline.syncOperations.addHandler(OpenSSHOutputHandler(bound.value))
+                }
+            }
+            .takingOwnershipOfDescriptors(input: process.output, output: process.input)
+            .assumeIsolated()
+            .whenComplete { outcome in
+                switch outcome {
+                case .success(let channel):
+                    self.program = channel
+                    self.drive()
+                    if self.isTransportClosed { channel.close(mode: .output, promise: nil) }
+                    self.waitForControlSocket(master, timeouts.authenticate)
+                case .failure(let error):
+                    process.closePipes()
+                    self.abort(error)
+                }
+            }
+    }
+
+    private func setTimeout(_ limit: Duration, _ phase: @escaping () -> SSHConnectionPhase) {
+        deadline?.cancel()
+        deadline = loop.assumeIsolated().scheduleTask(in: TimeAmount(limit)) { [endpoint] in
+            self.abort(SSHError.timedOut(endpoint, phase(), after: limit))
+        }
+    }
+
+    /// Polls for the control socket. Its creation is the only sign that `ssh` has logged in.
+    private func waitForControlSocket(_ master: String, _ limit: Duration, isLoggingIn: Bool = false) {
+        guard login != nil else { return }
+        if POSIXCalls.exists(master) {
+            deadline?.cancel()
+            login?.succeed()
+            login = nil
+            return
+        }
+        if isHostKeyVerified, !isLoggingIn { self.setTimeout(limit) { .authentication } }
+        let isLoggingIn = isHostKeyVerified
+        loop.assumeIsolated().scheduleTask(in: .milliseconds(5)) {
+            self.waitForControlSocket(master, limit, isLoggingIn: isLoggingIn)
+        }
+    }
+
+    fileprivate func send(_ bytes: ByteBuffer) { transport?.send(bytes) }
+
+    /// Cleans up after `ssh` has closed its output.
+    fileprivate func end() {
+        deadline?.cancel()
+        transport?.close()
+        let login = login
+        self.login = nil
+        login?.fail(cause ?? exitError)
+        process?.terminate(on: loop)
+        process = nil
+        program = nil
+        ended.succeed()
+    }
+
+    /// The error that corresponds to the last line of the standard error of `ssh`.
+    private var exitError: SSHError {
+        let errorLine = process?.lastErrorLine ?? ""
+        if let methods = errorLine.firstRange(of: "Permission denied (") {
+            let offered = errorLine[methods.upperBound...].prefix { $0 != ")" }.split(separator: ",").map(String.init)
+            return .authenticationRefused(endpoint, tried: [], offered: offered, rsaSignatureTooOld: false)
+        }
+        if errorLine.isEmpty, isTransportClosed { return .connectionLost(endpoint, reason: "the server closed it") }
+        let reason = "the program ssh ended\(errorLine)"
+        return isHostKeyVerified
+            ? .connectionLost(endpoint, reason: reason) : .handshakeFailed(endpoint, reason: reason)
+    }
+}
+
+/// Passes the output of `ssh` to the relay.
+private final class OpenSSHOutputHandler: ChannelInboundHandler {
+    typealias InboundIn = ByteBuffer
+
+    private let relay: HostKeyCheckingRelay
+
+    init(_ relay: HostKeyCheckingRelay) { self.relay = relay }
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) { relay.send(unwrapInboundIn(data)) }
+
+    func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
+
+    func channelInactive(context: ChannelHandlerContext) { relay.end() }
+}

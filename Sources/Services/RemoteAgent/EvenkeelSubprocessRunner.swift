@@ -1,0 +1,146 @@
+import Foundation
+import Rollout
+import Subprocess
+import Support
+import SystemPackage
+
+/// Starts Evenkeel commands as child processes of the agent, to do the work that a signed order (a work instruction)
+/// requests.
+package struct EvenkeelSubprocessRunner: Sendable {
+    /// The output and the error of a command.
+    struct CommandResult: Sendable {
+        var output: String
+        /// The last line of the command's standard error. Nil if the command succeeded.
+        var failure: String?
+    }
+
+    /// The command-line options for reaching the cluster.
+    let clusterOptions: [String]
+    /// The settings file to pass to `evenkeel report`.
+    private let config: String?
+    package let stateFolder: String
+    let selfUpdate: SelfUpdate
+    /// The agent's own command-line arguments.
+    let arguments: [String]
+    private let log: @Sendable (String) -> Void
+
+    package init(
+        clusterOptions: [String],
+        config: String?,
+        stateFolder: String,
+        selfUpdate: SelfUpdate,
+        arguments: [String],
+        log: @escaping @Sendable (String) -> Void
+    ) {
+        (self.clusterOptions, self.config, self.stateFolder) = (clusterOptions, config, stateFolder)
+        (self.selfUpdate, self.arguments, self.log) = (selfUpdate, arguments, log)
+    }
+
+    var stateOptions: [String] { ["--state-dir", stateFolder] }
+    var options: [String] { clusterOptions + stateOptions }
+    var reportOptions: [String] { stateOptions + (config.map { ["--config", $0] } ?? []) }
+
+    private static var currentExecutable: String { Bundle.main.executablePath ?? CommandLine.arguments[0] }
+
+    /// True if this file is the Evenkeel executable that the agent runs now, or will run after its next start.
+    func isInUse(_ file: WorkOrderAttachment) -> Bool {
+        selfUpdate.selectedDigest == file.sha256 || file.matchesFile(at: Self.currentExecutable)
+    }
+
+    /// The path at which the executable with this digest is stored.
+    func executablePath(of digest: String) -> String { selfUpdate.executablePath(of: digest) }
+
+    /// The signals that halt a run when the agent has to exit. The agent sends SIGUSR1 first. The run then finishes the
+    /// nodes that are in maintenance, and records that the stop did not come from a user. If that takes too long, the
+    /// agent sends SIGINT, and the run stops after its current playbook steps.
+    private static let shutdownSequence: [TeardownStep] = [
+        .send(signal: .userDefinedOne, allowedDurationToNextStep: .seconds(600)),
+        .send(signal: .interrupt, allowedDurationToNextStep: .seconds(3600)),
+    ]
+
+    /// Runs an Evenkeel command as a child process.
+    ///
+    /// - Parameter program: the path of another Evenkeel executable. Nil to use the agent's own executable.
+    func run(_ words: [String], of program: String? = nil) async throws -> CommandResult {
+        let logLine = log
+        var platform = PlatformOptions()
+        platform.teardownSequence = Self.shutdownSequence
+        if program != nil {
+            // `program` is another Evenkeel executable, which has not been tested yet. Give it its own process group,
+            // so that all its child processes can be killed with it.
+            platform.processGroupID = 0
+            platform.teardownSequence = [
+                .send(signal: .kill, toProcessGroup: true, allowedDurationToNextStep: .seconds(1))
+            ]
+        }
+        // Pass the debug log options only to the agent's own executable. Another Evenkeel executable may be a release
+        // that does not know these options.
+        let logOptions = program == nil ? LogDestination.childArguments : []
+        let result = try await Subprocess.run(
+            .path(FilePath(program ?? Self.currentExecutable)),
+            arguments: Arguments(logOptions + words),
+            platformOptions: platform,
+            input: .none,
+            output: .string(limit: 16 << 20),
+            error: .sequence
+        ) { execution in
+            var last: String?
+            for try await line in execution.standardError.strings() where !line.isEmpty {
+                if LogLine.matches(line) {
+                    tryOrLog { try FileHandle.standardError.write(contentsOf: Data("\(line)\n".utf8)) }
+                    continue
+                }
+                logLine(line)
+                last = line
+            }
+            return last
+        }
+        if result.terminationStatus.isSuccess { return CommandResult(output: result.standardOutput) }
+        let words = result.closureResult ?? "ended with \(result.terminationStatus)"
+        let name = "evenkeel: "
+        return CommandResult(
+            output: result.standardOutput,
+            failure: words.hasPrefix(name) ? String(words.dropFirst(name.count)) : words
+        )
+    }
+}
+
+extension EvenkeelSubprocessRunner {
+    /// The fields of `evenkeel status --output json` that the agent uses.
+    struct RunStatusOutput: Decodable {
+        struct SessionEntry: Decodable {}
+        struct Node: Decodable { var cordoned: Bool }
+
+        var run: String
+        var state: String
+        var reason: String?
+        /// The cause for which an unfinished run has stopped. Nil for a run that is still active or has ended.
+        var stoppedBy: String?
+        var terms: RunStartSettings?
+        var nodesDone: Int
+        var nodesTotal: Int
+        var nodes: [Node]
+        var sessions: [SessionEntry]
+
+        var marker: RunIDAndSessionCount { RunIDAndSessionCount(run: run, sessionCount: sessions.count) }
+
+        private enum CodingKeys: String, CodingKey {
+            case run, state, reason, stoppedBy, terms, nodesDone, nodesTotal, nodes
+            case sessions = "hands"
+        }
+    }
+
+    /// The status of the last run. Nil if no run was ever recorded in the agent's state folder.
+    func status() async throws -> RunStatusOutput? {
+        if !FileManager.default.fileExists(atPath: "\(stateFolder)/journal.sqlite") { return nil }
+        let text = try await run(["status", "--output", "json"] + stateOptions).output
+        return tryOrLog { try JSONDecoder().decode(RunStatusOutput.self, from: Data(text.utf8)) }
+    }
+
+    /// True if the agent runs in a Kubernetes pod.
+    package static var isInCluster: Bool { ProcessInfo.processInfo.environment["KUBERNETES_SERVICE_HOST"] != nil }
+    var isInCluster: Bool { Self.isInCluster }
+
+    /// The node of the agent's pod, from the `NODE_NAME` variable in its manifest.
+    var ownNode: String? { isInCluster ? ProcessInfo.processInfo.environment["NODE_NAME"] : nil }
+}

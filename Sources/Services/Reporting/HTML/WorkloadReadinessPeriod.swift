@@ -1,0 +1,44 @@
+import Availability
+import ClusterModel
+
+/// An interval in which a workload's readiness did not change.
+struct WorkloadReadinessPeriod {
+    var interval: TimeRange
+    var healthy: Int?
+    var wanted: Int
+    var minHealthy: Int?
+    var isBelowBudget: Bool
+    /// True if this segment stands for many short changes of readiness that were merged. The workload then had the
+    /// shown readiness during only parts of the interval.
+    var isIntermittent: Bool
+
+    var isDown: Bool { healthy == 0 && wanted > 0 }
+    var isDegraded: Bool { isBelowBudget || isDown }
+    /// The SVG opacity attribute for drawing this segment.
+    var opacity: HTMLMarkup { isIntermittent ? " fill-opacity=\"0.4\"" : "" }
+
+    func clamped(to window: TimeRange) -> WorkloadReadinessPeriod? {
+        interval.intersection(window).map {
+            var segment = self
+            segment.interval = $0
+            return segment
+        }
+    }
+}
+
+extension AvailabilityReport.Workload {
+    func readinessSegments(until end: Instant) -> [WorkloadReadinessPeriod] {
+        let steps = (readiness ?? []).compactMap { step in Instant(text: step.at).map { ($0, step) } }
+        return steps.indices.map { index in
+            let step = steps[index].1
+            return WorkloadReadinessPeriod(
+                interval: TimeRange(from: steps[index].0, to: index + 1 < steps.count ? steps[index + 1].0 : end),
+                healthy: step.healthy,
+                wanted: step.wanted ?? 0,
+                minHealthy: step.minHealthy,
+                isBelowBudget: step.belowBudget ?? false,
+                isIntermittent: step.isIntermittent ?? false
+            )
+        }
+    }
+}

@@ -1,0 +1,64 @@
+import ClusterModel
+import Rollout
+
+/// A time in which a run saw a node as NotReady.
+package struct NodeNotReadyPeriod: Hashable, Sendable, Codable {
+    package var node: String
+    package var from: String
+    /// The time when the node was Ready again. Nil if the run did not see the node Ready again.
+    package var to: String?
+    /// How long the node was NotReady, in seconds. If `to` is nil, the time is counted up to the end of the run.
+    package var seconds: Double
+    /// The message of the node's Ready condition.
+    package var message: String?
+    /// True if the playbook had begun on the node, and the node was still cordoned.
+    package var inMaintenance: Bool
+}
+
+extension NodeNotReadyPeriod {
+    /// Returns all periods in which the run saw a node as NotReady, the earliest first.
+    static func all(in events: [RecordedEvent], until end: Instant) -> [NodeNotReadyPeriod] {
+        var periods: [NodeNotReadyPeriod] = []
+        var open: [String: (index: Int, start: Instant)] = [:]
+        for entry in events {
+            switch entry.event {
+            case .nodeNotReady(let node, let message, let inMaintenance):
+                open[node] = (periods.count, entry.at)
+                periods.append(
+                    NodeNotReadyPeriod(
+                        node: node,
+                        from: entry.at.description,
+                        seconds: max(.zero, end.since(entry.at)).seconds,
+                        message: message,
+                        inMaintenance: inMaintenance
+                    )
+                )
+            case .nodeReadyAgain(let node):
+                guard let (index, start) = open.removeValue(forKey: node) else { continue }
+                periods[index].to = entry.at.description
+                periods[index].seconds = entry.at.since(start).seconds
+            default: break
+            }
+        }
+        return periods
+    }
+}
+
+extension [NodeNotReadyPeriod] {
+    /// Returns a text that lists the nodes that were NotReady, each with its total NotReady time, the longest first. If
+    /// `inMaintenance` is true, only periods during a node's maintenance are counted, and otherwise only the other
+    /// periods. Nil if there are no such periods.
+    func summary(inMaintenance: Bool) -> String? {
+        let byNode = Dictionary(grouping: filter { $0.inMaintenance == inMaintenance }, by: \.node)
+        if byNode.isEmpty { return nil }
+        let totals = byNode.map { node, periods in
+            (node: node, seconds: periods.reduce(0) { $0 + $1.seconds }, isOpen: periods.contains { $0.to == nil })
+        }
+        let names = totals.sorted { ($1.seconds, $0.node) < ($0.seconds, $1.node) }.prefix(5).map {
+            "\($0.node) (\($0.isOpen ? "\u{2265} " : "")\(ReportNumberFormatter.duration($0.seconds)))"
+        }
+        let rest = totals.count > names.count ? " (+\(totals.count - names.count))" : ""
+        return "NotReady \(inMaintenance ? "during" : "outside") their maintenance: "
+            + names.joined(separator: ", ") + rest
+    }
+}

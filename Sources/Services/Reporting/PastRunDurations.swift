@@ -1,0 +1,71 @@
+package import Planning
+import Rollout
+
+/// How long earlier runs took for the steps of a wave.
+package struct PastRunDurations: Sendable {
+    /// The number of node maintenances that were measured.
+    package private(set) var maintenanceCount = 0
+
+    private var maintenanceSeconds: [Double] = []
+    private var maintenanceSecondsByNode: [String: [Double]] = [:]
+    private var drainSeconds: [Double] = []
+    private var recoverySeconds: [Double] = []
+
+    /// The minimum number of measurements from which a range of durations is estimated.
+    package static let minSamples = 5
+    private static let minSamplesPerNode = 2
+
+    /// Collects the measured durations from the nodes whose maintenance was completed.
+    ///
+    /// - Parameter nodes: the report entries of nodes from earlier runs. These runs did the same work as the planned
+    ///   run.
+    package init(_ nodes: [SingleRunReport.Node]) {
+        for node in nodes where node.state == .recovered && node.service > 0 {
+            maintenanceCount += 1
+            maintenanceSeconds.append(node.service)
+            maintenanceSecondsByNode[node.node, default: []].append(node.service)
+            // A node without evictions gives no measurement of drain time or recovery time.
+            guard node.evictions > 0 else { continue }
+            recoverySeconds.append(node.recovery)
+            drainSeconds.append(node.drain)
+        }
+    }
+
+    /// Estimates each duration as the range from the 10th to the 90th percentile, if there are at least five
+    /// measurements. A node whose maintenance was measured at least twice gets its own range of maintenance times.
+    /// Durations with too few measurements come from `defaults`.
+    package func estimates(over defaults: WaveDurationEstimates = WaveDurationEstimates()) -> WaveDurationEstimates {
+        var estimates = defaults
+        if maintenanceSeconds.count >= Self.minSamples { estimates.maintenance = Self.range(of: maintenanceSeconds) }
+        if drainSeconds.count >= Self.minSamples { estimates.round = Self.range(of: drainSeconds) }
+        if recoverySeconds.count >= Self.minSamples { estimates.recovery = Self.range(of: recoverySeconds) }
+        let shares = relativeSpread
+        for (node, seconds) in maintenanceSecondsByNode where seconds.count >= Self.minSamplesPerNode {
+            let mean = seconds.reduce(0, +) / Double(seconds.count)
+            estimates.maintenanceByNode[node] =
+                shares.map { EstimatedDurationRange(low: mean * $0.low, high: mean * $0.high) }
+                ?? Self.range(of: seconds)
+        }
+        return estimates
+    }
+
+    /// How much a node's maintenance time varies between runs, as a range of factors. For example, a node that took 12
+    /// minutes once, and on average 10 minutes in its other runs, gives the factor 1.2. Nil if there are too few
+    /// measurements.
+    ///
+    /// The factors of all nodes are combined, because two or three measurements of one node would give too narrow a
+    /// range.
+    private var relativeSpread: EstimatedDurationRange? {
+        let shares = maintenanceSecondsByNode.values.flatMap { seconds in
+            let (sum, others) = (seconds.reduce(0, +), Double(seconds.count - 1))
+            return others < 1 ? [] : seconds.map { $0 * others / (sum - $0) }
+        }
+        return shares.count < Self.minSamples ? nil : Self.range(of: shares)
+    }
+
+    private static func range(of seconds: [Double]) -> EstimatedDurationRange {
+        let sorted = seconds.sorted()
+        let last = sorted.count - 1
+        return EstimatedDurationRange(low: sorted[last / 10], high: sorted[last - last / 10])
+    }
+}

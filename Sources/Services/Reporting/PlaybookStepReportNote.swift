@@ -1,0 +1,26 @@
+import Rollout
+
+/// A line that a playbook step wrote for the report, with all nodes on which the step wrote it.
+package struct PlaybookStepReportNote: Hashable, Sendable, Codable {
+    package var step: String
+    package var text: String
+    /// The nodes on which the step wrote the line, sorted by name.
+    package var nodes: [String]
+}
+
+extension PlaybookStepReportNote {
+    /// Returns the lines that playbook steps wrote for the report, in the order in which they first appeared.
+    static func all(in events: [RecordedEvent]) -> [PlaybookStepReportNote] {
+        var order: [PlaybookStepReportNote] = []
+        var nodes: [PlaybookStepReportNote: Set<String>] = [:]
+        for entry in events {
+            guard case .stepNotice(let node, let step, let text) = entry.event else { continue }
+            let notice = PlaybookStepReportNote(step: step, text: text, nodes: [])
+            if nodes[notice] == nil { order.append(notice) }
+            nodes[notice, default: []].insert(node)
+        }
+        return order.map {
+            PlaybookStepReportNote(step: $0.step, text: $0.text, nodes: nodes[$0, default: []].sorted())
+        }
+    }
+}
