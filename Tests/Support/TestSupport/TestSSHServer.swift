@@ -27,7 +27,7 @@ package final class TestSSHServer: Sendable {
     ///   - hostKeys: The file names of the host keys.
     ///   - logins: The file with the public keys that may log in.
     ///   - settings: Lines of sshd_config that override the defaults.
-    ///   - rules: The last lines of sshd_config, such as `AffectedArgument` blocks.
+    ///   - rules: The last lines of sshd_config, such as `Match` blocks.
     ///   - launcher: A wrapper command that receives the sshd command as its last arguments and executes it.
     package static func run<Value>(
         in folder: URL,

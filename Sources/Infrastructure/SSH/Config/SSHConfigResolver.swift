@@ -27,11 +27,11 @@ struct SSHConfigResolver {
     /// True if the caller set the user name, so it does not come from a file.
     private let hasExplicitUser: Bool
 
-    /// Whether the lines of a `Host` or `AffectedArgument` block apply.
+    /// Whether the lines of a `Host` or `Match` block apply.
     private enum BlockState {
         case off
         case on
-        /// Evenkeel cannot evaluate the condition of this `AffectedArgument` block. That is harmless unless a line of
+        /// Evenkeel cannot evaluate the condition of this `Match` block. That is harmless unless a line of
         /// the block would change a setting, so the error is thrown only in that case.
         case undecidable(SSHConfigError)
 
@@ -58,7 +58,7 @@ struct SSHConfigResolver {
 
     /// Applies the statements of a configuration file to the server's options.
     ///
-    /// - Parameter outer: for an included file, whether the `Host` or `AffectedArgument` block around the `Include`
+    /// - Parameter outer: for an included file, whether the `Host` or `Match` block around the `Include`
     ///   line applies.
     private mutating func applyStatements(
         _ statements: [SSHConfigStatement],
@@ -163,7 +163,7 @@ struct SSHConfigResolver {
         }
     }
 
-    /// Returns whether one condition of a `AffectedArgument` line is true for the server. Nil if Evenkeel cannot
+    /// Returns whether one condition of a `Match` line is true for the server. Nil if Evenkeel cannot
     /// evaluate the condition.
     private func evaluate(_ kind: SSHMatchCriterion.Kind) throws(SSHConfigError) -> Bool? {
         switch kind {
