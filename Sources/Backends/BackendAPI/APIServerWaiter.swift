@@ -13,8 +13,7 @@ package final class APIServerWaiter: Sendable {
         var isInterrupted = false
         var since: Instant?
         var lastNote: Instant?
-        /// The error with which the wait for the API server has failed. Once it is set, every further request fails
-        /// with the same error.
+        /// Set when Evenkeel has given up waiting for the API server. Every further request then fails with this error.
         var failure: ClusterAPIError?
     }
 
@@ -29,7 +28,7 @@ package final class APIServerWaiter: Sendable {
     private let note: @Sendable (String) -> Void
     private let state = Mutex(State())
 
-    /// Creates the wait for an unreachable API server, for one command that resumes a run.
+    /// Creates a waiter for one command that resumes a run.
     ///
     /// - Parameters:
     ///   - run: the name of the run in messages.
@@ -54,9 +53,9 @@ package final class APIServerWaiter: Sendable {
     /// Makes all requests that are waiting for the API server fail at their next attempt.
     package func interrupt() { state.withLock { $0.isInterrupted = true } }
 
-    /// Waits until the request that failed with `error` should be retried.
+    /// Pauses after a request has failed with `error`. The caller then retries the request.
     ///
-    /// - Throws: `ClusterAPIError.unreachable` after the timeout or an interruption.
+    /// - Throws: `ClusterAPIError.unreachable` if the wait for the API server has timed out or was interrupted.
     package func pause(after error: ClusterAPIError) async throws {
         let now = time.now
         let line: String? = try state.withLock { state in

@@ -6,11 +6,10 @@ import Foundation
 /// The snapshot can be sent elsewhere for planning, while this map stays with the cluster's owner. The map then
 /// restores the real names in the plan that comes back.
 package struct AnonymizedNameMap: Sendable {
-    /// The time when the snapshot was anonymized. The snapshot and the plans made from the snapshot store the same
-    /// time. So Evenkeel compares the times to check that this name map belongs to a plan.
+    /// The time when the snapshot was anonymized. Each plan that is made from the snapshot stores this time too. Equal
+    /// times show that a plan and this name map belong together.
     package let at: Instant
-    /// The real names with their aliases, sorted by name. Contains both whole names and the single words of which names
-    /// consist.
+    /// The real names with their aliases, sorted by name. Contains whole names, and also each single word of a name.
     private let names: [(name: String, alias: String)]
 
     package init(_ names: [(name: String, alias: String)], at: Instant) { (self.names, self.at) = (names, at) }

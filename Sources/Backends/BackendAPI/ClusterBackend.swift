@@ -1,10 +1,10 @@
 package import ClusterModel
 
-/// The interface through which runs and commands use a cluster of any orchestrator. Only the code of the CLI commands
-/// creates a backend.
+/// The interface that runs and commands use to access a cluster, for any orchestrator. Only the code of the CLI
+/// commands creates a backend.
 ///
-/// The property of an optional feature is nil if the orchestrator lacks the feature. Work that needs a missing feature
-/// is refused with a message, or skipped.
+/// Some features are optional. If the orchestrator lacks a feature, the property for that feature is nil. Work that
+/// needs a missing feature is refused with a message, or skipped.
 package protocol ClusterBackend: ClusterMaintenanceAPI {
     /// The orchestrator's name, for example `Kubernetes`.
     var system: String { get }
@@ -26,8 +26,8 @@ package protocol ClusterBackend: ClusterMaintenanceAPI {
     func confirmLiveState() async throws
     /// Reads the current state of a node. Nil if the cluster has no node with this name.
     func readNode(_ name: String) async throws -> Node?
-    /// The reason why this orchestrator does not support a plain cordon, which blocks new pods but moves no running
-    /// pod. Nil if the orchestrator supports it.
+    /// Explains why this orchestrator cannot simply cordon a node. A simple cordon blocks new pods, but moves no
+    /// running pod. Nil if the orchestrator supports such a cordon.
     var cordonUnsupportedReason: String? { get }
     /// Makes the node schedulable again, but only if `owner` has cordoned it.
     ///

@@ -2,7 +2,7 @@ package import ClusterModel
 
 /// Reads what an orchestrator reports about itself and about the health of its cluster. Calls throw `ClusterAPIError`.
 package protocol ClusterHealthSource: Sendable {
-    /// Reads the health of the cluster. The report lists the parts that the user is not allowed to read.
+    /// Reads the health of the cluster. If the user lacks the permission for a check, the report says so.
     func healthReport() async throws -> HealthReport
 
     /// Returns the deprecated APIs that clients have used since the API server started.

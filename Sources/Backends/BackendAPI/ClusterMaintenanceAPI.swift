@@ -9,17 +9,17 @@ package protocol ClusterMaintenanceAPI: Sendable {
 
     /// Watches the cluster. The stream starts with `.snapshot`, followed by the changes.
     ///
-    /// Lost watches are restarted. If changes of one kind of object were missed, that kind is listed again and sent as
-    /// `.relisted`. If more changes were missed, a new `.snapshot` replaces the whole state. The stream ends only by
-    /// cancellation or by throwing.
+    /// A lost watch is restarted, but may have missed changes. If only one kind of object is affected, that kind is
+    /// listed again and sent as `.relisted`. Otherwise a new `.snapshot` replaces the whole state. The stream ends only
+    /// by cancellation or by throwing.
     func observe() -> AsyncThrowingStream<ClusterWatchEvent, any Error>
 
     /// Marks the node unschedulable, and records on the node that `owner` (a run or a user) has cordoned it. Both
     /// changes are one conditional write.
     func cordon(node: String, owner: String) async throws -> CordonOutcome
 
-    /// Asks autoscalers not to remove a node that is in maintenance. Evenkeel withdraws this protection when it
-    /// uncordons the node. If another tool has set the same protection, it stays.
+    /// Protects a node in maintenance from removal by autoscalers. Evenkeel removes its protection when it uncordons
+    /// the node. A protection that another tool has set is never removed.
     func disableScaleDown(node: String) async throws
 
     /// Gracefully stops the containers that are still on the node, unless the orchestrator stops them by itself. Called
@@ -37,14 +37,13 @@ package protocol ClusterMaintenanceAPI: Sendable {
     /// Evicts the pod with this UID through the Eviction API.
     func evict(pod: PodID, uid: String) async throws -> EvictionOutcome
 
-    /// Deletes the pod with this UID and ignores all PDBs. Only used if the user has allowed the deletion with a waiver
-    /// (an accepted finding).
+    /// Deletes the pod with this UID and ignores all PDBs. Only used if the user has explicitly allowed the deletion.
     ///
     /// Returns `admitted`, `gone`, `overloaded` or `namespaceTerminating`.
     func delete(pod: PodID, uid: String) async throws -> EvictionOutcome
 
-    /// Adds Evenkeel's `PreferNoSchedule` taint to the node, so that the scheduler prefers other nodes. An annotation
-    /// records that the run `owner` has set the taint.
+    /// Adds Evenkeel's `PreferNoSchedule` taint to the node, so that the scheduler prefers other nodes. `owner` names
+    /// the run that sets the taint, and is stored in an annotation.
     ///
     /// If an earlier run left this taint, only the annotation is updated. If another tool has set the taint, nothing
     /// changes. A missing node is not an error.
@@ -119,11 +118,12 @@ extension AsyncThrowingStream<ClusterWatchEvent, any Error> {
 package enum ClusterWatchEvent: Sendable {
     case snapshot(Cluster)
     case change(ClusterChange)
-    /// One kind of object was listed again. The changes include every existing object of this kind, and the deletions
-    /// that the watch missed. Apply all changes at once: with only some applied, the result is a state that the cluster
-    /// never had.
+    /// All objects of one kind were listed again. The changes contain every existing object of this kind, and the
+    /// deletions that the watch missed. The receiver must apply all changes together. A part of them would give a state
+    /// that the cluster never had.
     case relisted([ClusterChange])
-    /// The watch was interrupted at `since`, or now if that is nil. Changes may be missed until the next `.snapshot`.
+    /// The watch was interrupted. `since` is the start of the interruption; nil means now. Changes may be missed until
+    /// the next `.snapshot`.
     case interrupted(reason: String, since: Instant? = nil)
     /// The watch has delivered all changes of the cluster that happened before this time.
     case upToDate(Instant)
@@ -131,7 +131,7 @@ package enum ClusterWatchEvent: Sendable {
 
 package enum CordonOutcome: Hashable, Sendable, Codable {
     case cordoned
-    /// The same run or user that asks for the cordon had already cordoned the node.
+    /// The node was already cordoned, by the same run or user as in this request.
     case alreadyOurs
     /// A user, another tool or another run has already cordoned the node, so nothing was written. `owner` is the run
     /// that cordoned the node, if Evenkeel's annotation names one.

@@ -16,9 +16,9 @@ package final class ClusterPoller: Sendable {
 
     /// Waits until the next read is due, then reads the cluster and emits the changes.
     ///
-    /// - Parameter read: reads the cluster, and passes the result to `onRead` as soon as possible. It may do more work
-    ///   afterwards. If `read` throws `ClusterAPIError.unreachable`, one `.interrupted` event is emitted. The next
-    ///   successful read then emits a full snapshot.
+    /// - Parameter read: a function that reads the cluster. The function passes the snapshot to its callback `onRead`
+    ///   as soon as possible, and may do more work afterwards. If the function throws `ClusterAPIError.unreachable`,
+    ///   one `.interrupted` event is emitted. The next successful read then emits a full snapshot.
     package func poll(
         emitting emit: @escaping (ClusterWatchEvent) -> Void,
         _ read: (_ onRead: (Cluster) -> Void) async throws -> Void

@@ -8,8 +8,9 @@ package protocol ExportableClusterSnapshot: Sendable {
     /// The additional cluster data that only the checks before an upgrade need. Contains only the parts that were read
     /// from the orchestrator.
     var evidence: PreUpgradeClusterFacts { get set }
-    /// The time when the snapshot was anonymized. Plans made from the snapshot store this time too. Anonymization also
-    /// produces a list of real names and aliases; the time shows which list belongs to a plan.
+    /// The time when the snapshot was anonymized. Anonymization also produces a list that maps real names to aliases.
+    /// That list and the plans from this snapshot store the same time. So Evenkeel can check that a list belongs to a
+    /// plan.
     var namesReplacedAt: Instant? { get set }
 
     /// Returns a copy in which all user-chosen names are replaced by aliases.

@@ -4,19 +4,20 @@ import Synchronization
 
 /// Watches a cluster, and detects when the watch has silently stopped.
 ///
-/// A watch over a dead connection looks like the watch of a quiet cluster. Also, a process that was suspended reads old
-/// events as if they were new. To detect both cases, a liveness check goes to the API server every few seconds.
+/// A dead connection delivers no events, but neither does a cluster without changes. Also, a process that was suspended
+/// reads old events as if they were new. To detect both problems, Evenkeel sends a liveness check to the API server
+/// every few seconds.
 ///
-/// If no response arrives in time, further events of this watch are dropped, and the whole cluster is read again.
-/// Evenkeel then treats the cluster's state since the last response as unknown.
+/// If no response arrives in time, Evenkeel drops further events of this watch, and reads the whole cluster again. The
+/// cluster's state since the last response counts as unknown.
 package struct MonitoredWatch: Sendable {
     package typealias Stream = AsyncThrowingStream<ClusterWatchEvent, any Error>
 
     /// The watch counts as lost if the API server does not respond for this long.
     package static let watchTimeout: Duration = .seconds(15)
-    /// The upper limit for the watch timeout. If a restarted watch soon times out again, the timeout is doubled, up to
-    /// this limit. The reason: Evenkeel itself may be overloaded, and each restart adds load because it reads the whole
-    /// cluster.
+    /// The upper limit for the watch timeout. A watch may time out because Evenkeel itself is overloaded. Each restart
+    /// of the watch reads the whole cluster, and so adds more load. Therefore the timeout is doubled, up to this limit,
+    /// if a restarted watch soon times out again.
     private static let maxWatchTimeout: Duration = .seconds(240)
     fileprivate static let stablePeriod: Duration = .seconds(600)
     private static let checkInterval: Duration = .seconds(5)
@@ -125,8 +126,8 @@ package struct MonitoredWatch: Sendable {
         }
     }
 
-    /// Sends one liveness check to the API server. If the server responds, the watch counts as up to date at the time
-    /// when the check was sent.
+    /// Sends one liveness check to the API server. A response shows that the watch was up to date when the check was
+    /// sent.
     private func checkLiveness(
         at sentAt: Instant,
         _ lastResponse: APIServerSilenceTracker,
@@ -167,9 +168,9 @@ private final class APIServerSilenceTracker: Sendable {
     private typealias Timestamps = (first: Instant, moment: Instant, arrival: Instant)
 
     private let timeout: Duration
-    /// Three timestamps of the watch. `first` is when the snapshot of the cluster arrived. `moment` is the time up to
-    /// which the cluster's state is known. `arrival` is when the last response arrived. The watch timeout counts from
-    /// `arrival`, so slow responses do not cause a timeout.
+    /// Three timestamps of the watch. `first` is when the snapshot of the cluster arrived. `moment` is the last time
+    /// when the watch was known to be up to date. `arrival` is when the last response arrived. The watch timeout counts
+    /// from `arrival`, so slow responses do not cause a timeout.
     private let last = Mutex<Timestamps?>(nil)
     /// The send time of the most recent failed request to the API server.
     private let lastFailure = Mutex<Instant?>(nil)
@@ -184,9 +185,9 @@ private final class APIServerSilenceTracker: Sendable {
 
     func recordFailure(sentAt: Instant) { lastFailure.withLock { $0 = max($0 ?? sentAt, sentAt) } }
 
-    /// True if the API server has been silent for too long. The limit is `timeout`, which may be longer than normal
-    /// because Evenkeel itself seemed overloaded. In two cases the normal `watchTimeout` applies: the watch has been
-    /// stable for a while, or a request has failed.
+    /// True if the API server has been silent for too long. The limit is the normal `watchTimeout` if a request has
+    /// failed, or if the watch has long been stable. Otherwise the limit is the property `timeout`. That value may have
+    /// been increased, in case Evenkeel itself is overloaded.
     private func hasTimedOut(since lastResponse: Timestamps, at now: Instant) -> Bool {
         let isStable = lastResponse.arrival.since(lastResponse.first) >= MonitoredWatch.stablePeriod
         let hasFailed = lastFailure.withLock { $0.map { $0 >= lastResponse.moment } ?? false }
@@ -209,8 +210,8 @@ private final class APIServerSilenceTracker: Sendable {
         }
     }
 
-    /// Stops tracking the API server's responses until the next snapshot of the cluster arrives. Returns the time up to
-    /// which the cluster's state is known.
+    /// Stops tracking the API server's responses until the next snapshot of the cluster arrives. Returns the last time
+    /// when the watch was known to be up to date.
     func reset() -> Instant? {
         last.withLock { last in
             defer { last = nil }

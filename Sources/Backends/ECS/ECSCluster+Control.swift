@@ -43,8 +43,8 @@ extension ECSCluster: ClusterBackend {
         guard let host = try await instance(node), host.isDraining || host.owner != nil else { return .nothingToDo }
         if host.owner != owner { return .cordonedByOther(owner: host.owner) }
         try await requireLease()
-        // First remember that this host is being uncordoned, so that evictions skip it. An eviction sets all hosts that
-        // this run has cordoned to DRAINING, and could otherwise drain this host again.
+        // First record that this host is being uncordoned. An eviction sets all of the run's cordoned hosts to
+        // DRAINING. Without the record, a concurrent eviction could drain this host again.
         _ = uncordonedHosts.withLock { $0.insert(node) }
         if host.isDraining { try await setStatus("ACTIVE", on: [host]) }
         // Remove the `evenkeel.cordoned-by` attribute only after the host is ACTIVE again. If Evenkeel is killed while
@@ -90,8 +90,8 @@ extension ECSCluster: ClusterBackend {
         }
     }
 
-    /// Explains why the drain is slow. Returns the recent ECS events that contain "unable", from the services that
-    /// still have tasks on the host.
+    /// Explains why the drain is slow. Reads the recent ECS events of each service that still has tasks on the host.
+    /// Returns the event messages with the word "unable".
     package func evictionDelays(on node: String) async throws -> [String] {
         guard let host = try await instance(node) else { return [] }
         let names = Set(try await liveTasks(on: host.containerInstanceArn).compactMap(\.service)).sorted()
@@ -110,10 +110,11 @@ extension ECSCluster: ClusterBackend {
         try await instances().first { $0.name == name }
     }
 
-    /// True if the current run (the holder of the cluster lock) has cordoned this host. A cordon from before the run
-    /// was interrupted and resumed counts too. All such hosts are set to DRAINING together.
+    /// True if the current run has cordoned this host. The current run is the holder of the cluster lock. For a resumed
+    /// run, cordons from before the interruption count too.
     ///
-    /// Other hosts, such as those that a user has cordoned, are drained one by one.
+    /// All hosts of the current run are set to DRAINING together. Other cordoned hosts, such as those of a user, are
+    /// drained one by one.
     private func isCordonedByCurrentRun(_ host: ContainerInstance) -> Bool {
         guard let owner = host.owner, let holder = lease.fence.holder else { return false }
         let isOurs = holder == owner || holder.hasPrefix("\(owner) ")

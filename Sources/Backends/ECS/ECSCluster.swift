@@ -4,8 +4,9 @@ import Synchronization
 
 /// The backend for an AWS ECS cluster with its own hosts, in AWS or outside (ECS Anywhere).
 ///
-/// ECS itself moves the tasks off a draining host, within each service's limits. Draining starts only at the first
-/// eviction, for all cordoned hosts together, so that no task moves twice.
+/// ECS itself moves the tasks off a DRAINING host, within each service's limits. A cordon alone does not set a host to
+/// DRAINING. The first eviction sets all cordoned hosts to DRAINING together. So no task moves to another cordoned host
+/// and has to move again.
 package final class ECSCluster: Sendable {
     let api: ECSAPI
     let name: String
@@ -156,10 +157,11 @@ package final class ECSCluster: Sendable {
         return definitions.withLock { $0 }
     }
 
-    /// Reads the details of capacity providers. Empty if the credentials may not call DescribeCapacityProviders.
+    /// Reads the details of capacity providers. Empty if the AWS credentials lack the permission for
+    /// `DescribeCapacityProviders`.
     ///
-    /// One response has at most ten providers. A provider of Managed Instances belongs to one cluster, and is found
-    /// through the cluster's name (docs.aws.amazon.com, API_DescribeCapacityProviders).
+    /// One response has at most ten providers. A provider of the type "ECS Managed Instances" belongs to one cluster.
+    /// Such a provider is found by the cluster's name (docs.aws.amazon.com, API_DescribeCapacityProviders).
     private func providers(_ names: Set<String>) async -> [CapacityProvider] {
         struct Response: Decodable { var capacityProviders: [CapacityProvider]? }
         let cluster = name.split(separator: "/").last.map(String.init)

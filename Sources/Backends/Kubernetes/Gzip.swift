@@ -39,7 +39,8 @@ package enum Gzip {
         return try run(&stream, bytes, length + 1) { CZlib.inflate($0, Z_FINISH) }
     }
 
-    /// Decompresses a file of any size. The file may have several gzip members, as parallel compressors write them.
+    /// Decompresses a file of any size. The file may consist of several gzip streams in a row. Parallel compressors
+    /// write such files.
     package static func decompressFile(_ bytes: UnsafeRawBufferPointer) throws -> [UInt8] {
         var stream = z_stream()
         guard inflateInit2_(&stream, windowBits, ZLIB_VERSION, Int32(MemoryLayout<z_stream>.size)) == Z_OK else {

@@ -7,18 +7,17 @@ import ClusterModel
 package struct AvailabilityTotals: Hashable, Sendable {
     package var observed = Duration.zero
     package var unobserved = Duration.zero
-    /// The time in which the measured object, such as a workload, may have existed. This is the report's period, minus
-    /// the time in which the object is known not to have existed yet. Time in which the cluster was not observed is not
-    /// subtracted.
+    /// How long the measured object, such as a workload, may have existed in the report's period. Time in which the
+    /// object certainly did not exist is left out. Time in which Evenkeel did not observe the cluster is included.
     package var possibleLifetime = Duration.zero
     package var down = Duration.zero
-    /// The part of the downtime `down` that counts as planned. An outage counts as planned if it began during a
-    /// maintenance. If the outage lasts longer than that maintenance, the rest counts as unplanned.
+    /// The planned part of the downtime. An outage counts as planned if it began during a maintenance. If the outage
+    /// lasts longer than that maintenance, the rest counts as unplanned.
     package var plannedDown = Duration.zero
     package var belowBudget = Duration.zero
     package var plannedBelowBudget = Duration.zero
     package var outages = 0
-    /// The number of outages whose whole downtime in the report's period was planned.
+    /// The number of fully planned outages. Only an outage's downtime within the report's period is considered.
     package var plannedOutages = 0
 
     /// The total duration of the outages that ended in the report's period. `repairs` is the number of these outages.
@@ -67,8 +66,8 @@ package struct AvailabilityTotals: Hashable, Sendable {
         }
     }
 
-    /// Returns for how long PDBs were violated in `window` because of planned maintenance. A violation is planned if it
-    /// began during a maintenance, even if it began before `window`.
+    /// Returns the total duration of planned PDB violations in the period `window`. A violation is planned if it began
+    /// during a maintenance. The violation may have begun before `window`.
     private static func plannedBelow(
         _ budgets: [HealthTimeline],
         in window: TimeRange,
@@ -147,16 +146,16 @@ extension AvailabilityTotals {
 }
 
 extension HealthTimeline {
-    /// Returns the periods in `window` in which the object was not observed. The time before the object's first
-    /// observation is omitted, because the object may not have existed then.
+    /// Returns the parts of the period `window` in which Evenkeel did not observe the object, such as a workload. The
+    /// time before the first observation is omitted, because the object may not have existed then.
     package func unobservedSinceFirstStep(in window: TimeRange) -> [TimeRange] {
         guard let first = steps.first?.at else { return [] }
         return unobserved(in: TimeRange(from: max(first, window.start), to: window.end))
     }
 
-    /// Returns, for each outage, how long it may have lasted before Evenkeel noticed it. This is the length of the gap
-    /// in observation just before the outage was first seen. Includes only outages that begin in the period `window`,
-    /// and only if the object was seen up before.
+    /// Returns how late Evenkeel may have noticed each outage that begins in the period `window`. The delay runs from
+    /// the last time the object was seen up to the first time it was seen down. An outage is omitted if the object was
+    /// never seen up before.
     package func detectionDelays(in window: TimeRange) -> [Duration] {
         var delays: [Duration] = []
         var lastUp: Instant?

@@ -35,8 +35,9 @@ package struct ClusterHealthTracker: Sendable {
         /// For one PDB: the number of unfinished pods that it selects, by workload. The nil key is for pods without a
         /// workload.
         ///
-        /// A workload that has lost its last pod keeps its entry, with the value 0. Without that entry the PDB would
-        /// expect no pods, and would be reported as deleted instead of violated.
+        /// When a workload loses its last pod, its entry stays, with the value 0. The entry makes the workload's
+        /// desired replicas still count for the PDB. Otherwise the PDB would expect 0 pods, and Evenkeel would report
+        /// it as deleted instead of violated.
         var pods: [WorkloadID?: Int] = [:]
     }
 
@@ -53,8 +54,8 @@ package struct ClusterHealthTracker: Sendable {
 
     /// Counts the healthy pods in a snapshot of the cluster.
     ///
-    /// - Parameter guarded: the workloads that each PDB selected at an earlier time. A PDB is normally matched to
-    ///   workloads through the labels of their pods. This list is needed for workloads that have no pods now.
+    /// - Parameter guarded: the workloads that each PDB selected at an earlier time. Normally the labels of a
+    ///   workload's pods show which PDB selects it. For a workload without pods, this list is used instead.
     package init(_ cluster: Cluster, guarded: [BudgetID: [WorkloadID]] = [:]) {
         for node in cluster.nodes { apply(.node(node)) }
         for workload in cluster.workloads.values { apply(.workload(workload)) }
@@ -191,8 +192,8 @@ extension ClusterHealthTracker {
             if budget.selects(member.labels, in: id.namespace) {
                 add(member, to: budget.id, by: sign)
             } else if selections[budget.id]?.pods[member.workload] == 0 {
-                // The workload has a pod again, but the PDB does not select the new pod's labels. So stop counting the
-                // workload for this PDB.
+                // The workload had no pods, and was still counted for this PDB. Now it has a new pod, which the PDB
+                // does not select. So stop counting the workload for this PDB.
                 selections[budget.id]?.pods[member.workload] = nil
                 touched.insert(.budget(budget.id))
             }

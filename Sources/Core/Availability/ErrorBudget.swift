@@ -16,8 +16,8 @@ package struct AvailabilitySLO: Hashable, Sendable {
 
 /// The downtime that an SLO allows, and how much of it is used.
 ///
-/// The allowed downtime is a share of the whole time in which the SLO's workloads may have existed. Time in which the
-/// workloads were not observed does not count as downtime.
+/// The allowed downtime is a percentage of the workloads' lifetime in the SLO's period. Evenkeel may not have observed
+/// the workloads all the time. Unobserved time counts as lifetime, but never as downtime.
 package struct ErrorBudget: Hashable, Sendable {
     package var allowed: Duration
     package var spent: Duration
@@ -26,7 +26,7 @@ package struct ErrorBudget: Hashable, Sendable {
     ///
     /// - Parameters:
     ///   - tally: the total downtime of the SLO's workloads in the SLO's period.
-    ///   - time: the time in which each of these workloads may have existed, summed over all of them.
+    ///   - time: the sum of the workloads' lifetimes in that period, including unobserved time.
     package init(_ objective: AvailabilitySLO, _ tally: AvailabilityTotals, over time: Duration) {
         let counted = objective.countsPlanned ? time : time - tally.plannedDown
         allowed = counted * (1 - objective.availability)
@@ -39,6 +39,6 @@ package struct ErrorBudget: Hashable, Sendable {
     /// The used share of the error budget, where 1 means all of it. Nil if no downtime is allowed.
     package var spentShare: Double? { allowed > .zero ? spent / allowed : nil }
 
-    /// True if the objective is met. Also true if nothing was observed.
+    /// True if the SLO is met. Also true if Evenkeel has never observed the SLO's workloads.
     package var isMet: Bool { spent <= allowed }
 }

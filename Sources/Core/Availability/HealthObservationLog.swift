@@ -7,7 +7,7 @@ package struct HealthObservation: Hashable, Sendable {
         case workload(WorkloadID)
         case budget(BudgetID)
         case node(String)
-        /// The sample says whether the node is schedulable, that is, not cordoned.
+        /// The observation records whether the node is schedulable, that is, not cordoned.
         case schedulable(node: String)
     }
 
@@ -53,8 +53,10 @@ package protocol HealthObservationLog: Sendable {
     /// ends in the future, the clock was ahead when the span was recorded.
     func spans(endingAfter instant: Instant) async throws -> [TimeRange]
 
-    /// Begins a span (a period of uninterrupted observation), and stores the health values from the cluster snapshot
-    /// taken at its start. `changed` has only the values that differ from the newest stored ones.
+    /// Records that a period of uninterrupted observation (a span) begins. Also stores the health values from the first
+    /// cluster snapshot of that period.
+    ///
+    /// - Parameter changed: only the health values that differ from the newest stored values.
     func beginSpan(_ changed: [HealthObservation], at instant: Instant) async throws -> Int64
 
     /// Stores the changed observations, and moves the end of the span (a period of uninterrupted observation) to
@@ -64,7 +66,7 @@ package protocol HealthObservationLog: Sendable {
     /// Records the labels that all pods of each workload have in common.
     func note(labels: [WorkloadID: Labels]) async throws
 
-    /// Deletes the health observations from before `instant`. Keeps the last of them for each workload, PDB and node,
-    /// if it is still needed to know that object's health at `instant`.
+    /// Deletes the health observations from before `instant`. An observation stays valid until the next one. So the
+    /// last old observation of a workload, PDB or node is kept if it is still needed at `instant`.
     func forget(before instant: Instant) async throws
 }

@@ -2,8 +2,9 @@ extension HealthTimeline {
     /// Returns the part of the period `window` in which the object, such as a workload, may have existed. A workload
     /// that is scaled to zero counts as not existing.
     ///
-    /// The part starts at the last observation from before the object was created. It ends at the first observation in
-    /// which the object is gone and does not come back.
+    /// The exact times of creation and deletion are unknown, so the result is as long as possible. It starts when the
+    /// object was last seen absent before its creation. It ends when the object was first seen absent after its final
+    /// deletion.
     ///
     /// - Parameter observed: the periods in which the cluster was observed, the earliest first.
     package func presence(in window: TimeRange, observed: [TimeRange]) -> TimeRange {

@@ -34,7 +34,8 @@ extension Outage {
 }
 
 extension [TimeRange] {
-    /// For each interval that began during maintenance, returns its part up to the end of that maintenance.
+    /// Returns the planned parts of these intervals. An interval has a planned part if it began during a maintenance.
+    /// That part lasts at most until the end of the maintenance.
     func planned(by maintenance: [TimeRange]) -> [TimeRange] {
         let maintenance = maintenance.union
         return compactMap { time in

@@ -1,11 +1,12 @@
 import ClusterModel
 
 extension HealthTimeline {
-    /// Merges the timelines that several processes, such as a run and `evenkeel watch`, recorded for the same object.
+    /// Merges several health timelines of the same object. Each timeline comes from a different process, such as a run
+    /// or `evenkeel watch`.
     ///
-    /// At each moment, the result has the newest value among the processes that were recording. If two values are
-    /// equally new, the lower healthy count is used. A moment is unobserved only if no process was recording. Time that
-    /// several processes recorded is counted once.
+    /// For each moment, the newest recorded value is used. If two values are equally new, the lower healthy count is
+    /// used. A moment is unobserved only if no process was recording. Time that several processes recorded is counted
+    /// once.
     package static func merged(_ sources: [HealthTimeline]) -> HealthTimeline {
         guard sources.count != 1 else { return sources[0] }
         let entries = sources.enumerated().flatMap { source, timeline in
@@ -22,9 +23,11 @@ extension HealthTimeline {
         return HealthTimeline(merged)
     }
 
-    /// Merges the timelines of healthy pods that several processes, such as a run and `evenkeel watch`, have recorded
-    /// for one workload. If one process lags behind, it reports pods as healthy that are already gone. The workload
-    /// then seems to recover briefly during an outage. Such false recoveries are removed.
+    /// Merges several timelines of one workload's healthy pods, and removes false recoveries. Each timeline comes from
+    /// a different process, such as a run or `evenkeel watch`.
+    ///
+    /// A process can lag behind, and report deleted pods as healthy. During an outage, such a late report falsely looks
+    /// like a brief recovery.
     package static func counted(by sources: [HealthTimeline]) -> HealthTimeline {
         let merged = merged(sources)
         guard sources.count > 1, let first = merged.steps.first, let last = merged.steps.last else { return merged }
@@ -51,8 +54,8 @@ extension HealthTimeline {
         return HealthTimeline(kept)
     }
 
-    /// Returns the time when the object is next down, if that is less than two seconds after the timeline entry at
-    /// `index`. Otherwise nil.
+    /// Looks at the two seconds after the timeline entry at `index`. Returns the first time in them at which the
+    /// object, such as a workload, is down. Nil if there is none.
     private func downSoon(after index: Int) -> Instant? {
         let maxLag = Duration.seconds(2)
         let soon = steps[(index + 1)...].prefix { $0.at.since(steps[index].at) < maxLag }
@@ -70,8 +73,8 @@ extension HealthTimeline {
     /// Returns the timeline with all time outside `spans` marked as unobserved. Each span is a period in which the
     /// cluster was observed without interruption.
     ///
-    /// At the start of a span, the observer takes a snapshot, but records only the values that have changed. So if the
-    /// timeline has no entry at a span's start, the last value from before the span is used.
+    /// At the start of a span, Evenkeel records only the health values that have changed. So a span may start without a
+    /// timeline entry. In that case, the last value from before the span is used.
     package func restricted(to spans: [TimeRange]) -> HealthTimeline {
         var kept: [DataPoint] = []
         var next = 0

@@ -2,7 +2,7 @@ package import ClusterModel
 
 /// The number of healthy pods of one object, such as a workload or a PDB, over time.
 ///
-/// Each entry (a `Step`) is valid until the next entry. Nothing is known about the time before the first entry.
+/// Each entry (a `DataPoint`) is valid until the next entry. Nothing is known about the time before the first entry.
 package struct HealthTimeline: Hashable, Sendable {
     package struct DataPoint: Hashable, Sendable {
         package var at: Instant
@@ -63,8 +63,8 @@ package struct HealthTimeline: Hashable, Sendable {
         return (observed - down(in: window).duration) / observed
     }
 
-    /// True if the workload may have had desired pods at some time in the period `window`. False if it was observed and
-    /// always had zero desired pods, because it was deleted or scaled to zero.
+    /// False if the workload had zero desired pods in every observation of the period `window`. The workload was then
+    /// deleted or scaled to zero. True otherwise, also if the period has no observations.
     package func isWanted(in window: TimeRange) -> Bool {
         let seen = spans(in: window).filter(\.step.observed)
         return seen.isEmpty || seen.contains { $0.step.wanted > 0 }
@@ -91,8 +91,8 @@ package struct HealthTimeline: Hashable, Sendable {
         return low
     }
 
-    /// Returns each timeline entry together with the part of the period `window` in which the entry is valid. Omits
-    /// entries outside that period.
+    /// Returns the timeline entries that are valid in the period `window`. Each entry comes with its time range,
+    /// clipped to `window`.
     func spans(in window: TimeRange) -> [(step: DataPoint, interval: TimeRange)] {
         steps.indices.compactMap { index in
             let end = index + 1 < steps.count ? steps[index + 1].at : window.end

@@ -1,6 +1,7 @@
 package import ClusterModel
 
-/// The period from when an object, such as a workload, was first seen down until it was seen up again.
+/// A period in which an object, such as a workload, was down. It begins when Evenkeel first sees the object down, and
+/// ends when the object is up again.
 ///
 /// The observation of the cluster may have a gap. If the object is down both before and after the gap, that is one
 /// outage, not two. The gap is not added to the outage's downtime.

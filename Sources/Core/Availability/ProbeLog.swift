@@ -7,9 +7,11 @@ package protocol ProbeLog: Sendable {
     /// pass to `extendProbe`.
     func beginProbe(_ id: ProbeID, at instant: Instant) async throws -> Int64
 
-    /// Stores new results of a probe: its periods of uptime and downtime, and the counts of its results in the last
-    /// minutes. If a period was stored before and has grown since, the stored period is replaced. `session` is the ID
-    /// that `beginProbe` has returned.
+    /// Stores new results of an availability probe. The results are its periods of uptime and downtime, and its result
+    /// counts for the last few minutes. A period may have grown since it was last stored; the longer version then
+    /// replaces the stored one.
+    ///
+    /// - Parameter session: the ID that `beginProbe` has returned.
     func extendProbe(
         _ session: Int64,
         with spans: [ProbeStatusPeriod],

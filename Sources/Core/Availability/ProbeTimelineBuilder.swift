@@ -16,8 +16,8 @@ package struct ProbeStatusPeriod: Hashable, Sendable {
     package var start: Instant
     package var end: Instant
     package var isUp: Bool
-    /// For a period of downtime: the time from the start of the last successful probe to the start of the period. Zero
-    /// if no probe had succeeded before, and for a period of uptime.
+    /// Set only for a period of downtime: how long before this period the last successful probe started. Zero if no
+    /// probe had succeeded before. Also zero for a period of uptime.
     package var sinceLastSuccess: Duration
 
     package init(start: Instant, end: Instant, isUp: Bool, sinceLastSuccess: Duration = .zero) {
@@ -31,8 +31,8 @@ package struct ProbeStatusPeriod: Hashable, Sendable {
 /// Turns probe results into periods of uptime and downtime. A new period begins whenever the result changes.
 ///
 /// A result is valid from the start of its probe until the start of the next probe. So downtime lasts from the first
-/// failed probe to the next successful one. Two kinds of time count as unobserved: the time after a probe that could
-/// not run, and a pause of more than two probe intervals.
+/// failed probe to the next successful one. If a probe could not run, the time until the next probe counts as
+/// unobserved. A pause of more than two probe intervals also counts as unobserved.
 package struct ProbeTimelineBuilder: Sendable {
     private let maxPause: Duration
     private var current: ProbeStatusPeriod?

@@ -10,7 +10,7 @@ package struct RecordedClusterHealth: Hashable, Sendable {
     /// while the node is Ready, and otherwise 0.
     package var nodes: [String: HealthTimeline] = [:]
     /// Whether each node was schedulable over time. A `HealthTimeline` normally counts healthy pods. Here the count is
-    /// 0 while the node is cordoned, by Evenkeel or by any other user or tool, and otherwise 1.
+    /// 0 while the node is cordoned, and otherwise 1. It does not matter who has cordoned the node.
     package var schedulable: [String: HealthTimeline] = [:]
     /// All workloads that each PDB has ever selected.
     package var selections: [BudgetID: [WorkloadID]] = [:]

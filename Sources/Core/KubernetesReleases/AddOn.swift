@@ -6,8 +6,8 @@ package struct AddOn: Hashable, Sendable, Decodable {
     /// The image repositories, without registry, whose tag is the add-on's version. A name without a slash matches
     /// under any path, because registry mirrors may use other paths.
     package var images: [String]
-    /// The image repositories of the add-on's copies that distributions install and upgrade themselves. The key is the
-    /// distribution's name, such as `rke2`.
+    /// Some distributions install and upgrade their own copy of the add-on. These are the image repositories of such
+    /// copies. The key is the distribution's name, such as `rke2`.
     package var shipped: [String: [String]]?
     /// True if the maintainers list tested versions instead of supported versions.
     package var tested: Bool?
@@ -17,8 +17,7 @@ package struct AddOn: Hashable, Sendable, Decodable {
     /// Maps each release of the add-on, such as `3.28`, to the Kubernetes minor versions that it supports, such as
     /// `1.27-1.30`. `-1.30` means no lower limit. Empty if the maintainers publish no upper limits.
     package var releases: [String: String]
-    /// The first release of the add-on for which its maintainers state no maximum Kubernetes version. The same holds
-    /// for all later releases.
+    /// From this release of the add-on on, its maintainers state no maximum Kubernetes version.
     package var noLimitFrom: String?
     /// The advice for users of an add-on that gets no more releases; nil while it is maintained.
     package var retired: String?
@@ -28,9 +27,9 @@ package struct AddOn: Hashable, Sendable, Decodable {
     /// The newest Kubernetes version that a release supports.
     enum MaxKubernetesVersion: Hashable {
         case stated(minor: Int)
-        /// An upper bound for an add-on release that the compatibility table does not list. The table lists the later
-        /// release `ofRelease`, which supports Kubernetes up to `minor`. Evenkeel assumes that the older, installed
-        /// release supports no newer Kubernetes version either.
+        /// The compatibility table does not list the installed release of the add-on, so the limit is an estimate. The
+        /// table lists the newer release `ofRelease`, which supports Kubernetes up to `minor`. Evenkeel assumes that
+        /// the installed release supports at most the same Kubernetes version.
         case atMost(minor: Int, ofRelease: String)
         case unlimited
         case unknown

@@ -8,9 +8,9 @@ package struct AddOnCompatibilityCheck: Sendable {
         package var fix: String
     }
 
-    /// By how many Kubernetes minor versions an add-on that a distribution ships may normally lag behind. Distributions
-    /// often ship an add-on release that officially supports only older Kubernetes versions. If the lag is larger,
-    /// Evenkeel assumes that the distribution does not upgrade the add-on.
+    /// A distribution often ships an add-on release that officially supports only older Kubernetes versions. A lag of
+    /// up to this many Kubernetes minor versions is normal. If the lag is larger, Evenkeel assumes that the
+    /// distribution does not upgrade the add-on.
     private static let usualLagOfDistribution = 3
 
     private var checked: [(running: RunningAddOn, row: AddOn)] = []
@@ -42,9 +42,9 @@ package struct AddOnCompatibilityCheck: Sendable {
         guard let distribution = KubernetesDistribution.allCases.first(where: { $0.key == addOn.shippedBy }),
             let present = cluster.nodes.compactMap(\.kubeletVersion).filter({ $0.distribution == distribution }).min()
         else { return nil }
-        // Find the Kubernetes version that the cluster had at the start of the plan. In an upgrade through several
-        // minor versions, the planner simulates the new Kubernetes versions, but not new add-on releases. So the
-        // add-on's release must be compared with the original Kubernetes version.
+        // An upgrade can go through several Kubernetes minor versions. The planner simulates each new version, but
+        // leaves the add-ons at their installed releases. So the add-on must be compared with the Kubernetes version
+        // from before the upgrade. That version is one below the first simulated version, `firstHop`.
         let firstHop = cluster.upgradeCheckData.passedMinors.values.joined().min()
         let start = min(present.minor, firstHop.map { $0 - 1 } ?? present.minor)
         switch limit {

@@ -103,8 +103,8 @@ extension KubernetesComponentSetting {
     /// this flag from the static pod manifest.
     package static let emulatedVersion = "--emulated-version"
 
-    /// A copy of the argument with only the data that the upgrade checks need. The value is usually dropped, because it
-    /// may be a secret. Nil if no Kubernetes release affects the argument.
+    /// A copy of this flag or configuration value, with only the data that the upgrade checks need. The value is
+    /// usually dropped, because it may be a secret. Nil if no Kubernetes release removes or changes the setting.
     package var trimmed: KubernetesComponentSetting? {
         if [Self.cgroupVersion, Self.failCgroupV1, Self.emulatedVersion].contains(name) { return self }
         let facts = ReleaseChangeTable.kubernetes.changes(affecting: self)

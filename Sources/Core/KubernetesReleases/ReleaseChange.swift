@@ -23,17 +23,17 @@ package struct ReleaseChange: Hashable, Sendable, Decodable {
     package var kind: Kind
     /// The name that users would search for: a flag, a feature gate, or `policy/v1beta1/PodSecurityPolicy`.
     package var name: String
-    /// For a feature gate that was locked to one value: the other value, which the component now rejects. Nil if the
+    /// The value that the component now rejects, because the feature gate is locked to the opposite value. Nil if the
     /// feature gate was removed.
     package var set: String?
-    /// True if objects that are stored in the removed API version become unreadable, because no remaining API version
-    /// can read them.
+    /// True if the stored objects of the removed API version become unreadable. This happens if no remaining API
+    /// version can read them.
     package var stored: Bool?
     /// True if the change stops a component or the upgrade. False if the change is only informational. If nil, the
     /// default for the change's `kind` applies.
     private var stops: Bool?
-    /// The effect of the change, as the text that follows words such as `from 1.35 on` in a message. If nil, the
-    /// default text for the change's `kind` is used.
+    /// The text that describes the effect of the change. In a message, it follows words such as `from 1.35 on`. If nil,
+    /// the default text for the change's `kind` is used.
     package var effect: String?
     /// The advice for the user. If nil, the default advice for the change's `kind` is used.
     package var remedy: String?
@@ -43,8 +43,8 @@ package struct ReleaseChange: Hashable, Sendable, Decodable {
     package var successor: String?
     /// Extra conditions that must hold for the change to apply. Nil if the change applies wherever `name` is used.
     package var when: Condition?
-    /// The Kubernetes minor version in which `kubeadm upgrade` cleans up this obsolete argument, by removing it from
-    /// each node.
+    /// For an obsolete component argument: the Kubernetes minor version whose `kubeadm upgrade` removes the argument
+    /// from each node.
     package var cleaner: Int?
     /// The source of this information: a file in the Kubernetes source code, or a pull request or issue of
     /// kubernetes/kubernetes.
@@ -78,8 +78,8 @@ package struct ReleaseChange: Hashable, Sendable, Decodable {
         package var exceptUnder: [String]?
         /// The change applies only to nodes with this container runtime.
         package var runtime: String?
-        /// A version limit: the change applies only to older versions. If `runtime` is set, the version of the node's
-        /// container runtime is compared. Otherwise the value of the checked argument is compared.
+        /// The change applies only to versions that are older than this one. If `runtime` is set, the version of the
+        /// node's container runtime is compared. Otherwise the value of the component argument is compared.
         package var before: String?
         /// If true, the change applies only to nodes that have devices, such as GPUs.
         package var devices: Bool?
@@ -87,18 +87,19 @@ package struct ReleaseChange: Hashable, Sendable, Decodable {
         package var kernel: String?
         /// The change applies only to nodes with this cgroup version.
         package var cgroups: Int?
-        /// An etcd version. The change applies only to nodes that run an etcd member with an older version.
+        /// The minimum version that an etcd member must have. The change applies only to nodes with an older etcd
+        /// member.
         package var member: String?
-        /// For a distribution with embedded etcd, such as k3s: the first releases of the distribution whose etcd is new
-        /// enough for this change.
+        /// The first releases of a Kubernetes distribution that include a new enough etcd. Used for distributions with
+        /// embedded etcd, such as k3s.
         package var fixedIn: [String]?
         /// If true, the change applies only to a node that runs an API server, in a cluster with several API servers.
         package var servers: Bool?
         /// A Kubernetes minor version. The change applies only to nodes that start the upgrade from an older minor
         /// version.
         package var from: Int?
-        /// If true, the change applies only if the upgrade's target is exactly the minor version that introduces the
-        /// change.
+        /// If true, the change applies only if the upgrade ends at the minor version of the change. An upgrade to a
+        /// later version is not affected.
         package var lands: Bool?
         /// The change applies only if the cluster has objects of this kind, or objects that use this feature.
         package var objects: String?
@@ -107,8 +108,8 @@ package struct ReleaseChange: Hashable, Sendable, Decodable {
         package var addOn: String?
         /// The change applies only if some pods use this deprecated feature.
         package var pods: DeprecatedPodFeature?
-        /// For a change about a volume type. If true, the change affects only nodes that lack the CSI driver that
-        /// replaces the volume type.
+        /// Used for a volume type that a CSI driver replaces. If true, the change affects only nodes without that CSI
+        /// driver.
         package var driver: Bool?
         /// The change applies to every upgrade.
         package var always: Bool?
@@ -132,7 +133,8 @@ package enum DeprecatedPodFeature: String, Hashable, Sendable, Decodable, CaseIt
 }
 
 extension ReleaseChange {
-    /// Creates a change for a deprecated API that is known only from the API server's metrics.
+    /// Creates a release change for the removal of an API. Used if only the API server's metrics report the API as
+    /// deprecated.
     init(api name: String, minor: Int) {
         (self.minor, self.name, kind, component) = (minor, name, .api, "kube-apiserver")
         source = "the API server's own metrics"
@@ -167,7 +169,7 @@ extension ReleaseChange {
     /// True if the change affects the whole etcd cluster: one old member puts all members at risk.
     package var affectsAllEtcdMembers: Bool { when?.member != nil }
 
-    /// The name by which a waiver (a finding that the user has accepted) refers to this change. It is `name` with
+    /// The user gives this name in a waiver to accept a finding about this change. It is the property `name`, with
     /// dashes instead of spaces.
     package var subject: String { name.split(separator: " ").joined(separator: "-") }
 

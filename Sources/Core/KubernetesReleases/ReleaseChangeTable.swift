@@ -13,8 +13,8 @@ package struct ReleaseChangeTable: Sendable {
     private let paths: [ReleaseChange]
     /// The release changes that remove a volume type, by volume type. Each list starts with the oldest minor version.
     private let volumes: [String: [ReleaseChange]]
-    /// The changes about obsolete arguments that kubeadm once wrote on the nodes. kubeadm removes each such argument
-    /// only during the upgrade to one specific release.
+    /// The release changes about obsolete component arguments. An older kubeadm wrote these arguments on the nodes.
+    /// kubeadm removes each argument only during the upgrade to one specific release.
     let kubeadmCleanups: [ReleaseChange]
     /// The release changes that affect a node itself, for example because of its kernel or container runtime.
     package let nodeChanges: [ReleaseChange]
@@ -69,8 +69,8 @@ package struct ReleaseChangeTable: Sendable {
     /// The change that removes an API version. Nil if every release serves it.
     package func removal(of api: GroupVersionKind) -> ReleaseChange? { apis[api] }
 
-    /// The etcd minor version that this Kubernetes minor version installs, from the table entry `etcd VERSION`. The
-    /// patch number of the result is always 0, because the etcd patch depends on the Kubernetes patch release.
+    /// Returns the etcd minor version that comes with this Kubernetes minor version. It is read from the table entry
+    /// `etcd VERSION`. The patch number is always 0, because the real one depends on the Kubernetes patch release.
     func etcdMinor(broughtBy minor: Int) -> Version? {
         let rows = facts.lazy.filter { $0.minor == minor && $0.kind == .etcd && $0.name.hasPrefix("etcd ") }
         let version = rows.compactMap { Version($0.name.dropFirst("etcd ".count)) }.first
@@ -92,8 +92,8 @@ package struct ReleaseChangeTable: Sendable {
         // `kms.apiVersion`. So match the end of the path.
         let parts = argument.name.split(separator: ".")
         let ends = argument.name.hasPrefix("--") ? [] : parts.indices.map { parts[$0...].joined(separator: ".") }
-        // A removed plugin is rejected by both the `--enable-…` flag and the `--disable-…` flag. The table lists the
-        // plugin only under `--enable-…`, so use that flag name for the lookup.
+        // When an admission plugin is removed, both the `--enable-…` flag and the `--disable-…` flag reject its name.
+        // The table lists the plugin only under `--enable-…`, so use that flag name for the lookup.
         let enabling = argument.name.replacing("--disable-", with: "--enable-")
         for name in Set(ends + [argument.name, enabling]) {
             found += (arguments[name] ?? []).filter { $0.affects(argument) }

@@ -13,8 +13,8 @@ extension ReleaseCompatibilityCheck {
         writtenAPIs(old, new) + requestedAPIs(old, new) + volumeIssues(kubelets, new) + usageIssues(old, new)
     }
 
-    /// Finds objects that a client has written with an API version that the upgrade removes. Such clients will fail
-    /// after the upgrade. The stored objects stay readable, unless no remaining API version can read them.
+    /// Finds objects that a client has written with an old API version. The upgrade removes that API version, so the
+    /// client will fail afterwards. The stored objects stay readable, unless no remaining API version can read them.
     private func writtenAPIs(_ old: Int?, _ new: Int) -> [UpgradeIssue] {
         cluster.upgradeCheckData.writtenAPIs.sorted { "\($0.key)" < "\($1.key)" }.flatMap {
             api,

@@ -1,6 +1,7 @@
 package import ClusterModel
 
-/// Checks a cluster against what the Kubernetes releases on an upgrade path remove or require.
+/// Checks whether a cluster is compatible with each Kubernetes release of an upgrade. A release may remove features or
+/// add requirements.
 package struct ReleaseCompatibilityCheck: Sendable {
     /// An argument of a Kubernetes component, together with a change in a Kubernetes release that affects the argument.
     private struct AffectedArgument: Hashable {
@@ -15,16 +16,16 @@ package struct ReleaseCompatibilityCheck: Sendable {
     /// string as key.
     private let arguments: [String: [KubernetesComponentSetting]]
     private let nodeMatches: [String: [AffectedArgument]]
-    /// Where each affected argument comes from: the name of the cluster-wide configuration that sets it. Messages show
-    /// this name. The key has two parts: the name of the release change, and the component.
+    /// The name of the cluster-wide configuration that sets a component argument. Messages show this name, so that the
+    /// user can find the argument. The key has two parts: the name of the release change, and the component.
     private let origins: [[String]: String]
-    /// The component arguments that a change in a Kubernetes release affects, each paired with that change. Lists only
-    /// arguments from configurations that all nodes share.
+    /// Pairs of a component argument and a Kubernetes release change that affects the argument. Lists only arguments
+    /// from cluster-wide configurations.
     private let sharedMatches: [AffectedArgument]
     /// True if the cluster is known to use kubeadm, or probably uses it (see `looksLikeKubeadm`).
     let mayBeKubeadm: Bool
-    /// For each node whose etcd is embedded in the distribution, as in k3s: the version of the distribution. An
-    /// embedded etcd has no pod from which its own version could be read.
+    /// The version of the Kubernetes distribution on each node with embedded etcd, as in k3s. An embedded etcd has no
+    /// pod, so Evenkeel cannot read the version of etcd itself.
     private let builtInMembers: [String: Version]
 
     /// Prepares the check: finds the component arguments in the cluster that the changes in `table` affect.
@@ -144,10 +145,11 @@ package struct ReleaseCompatibilityCheck: Sendable {
         )
     }
 
-    /// Reports an issue if the node's upgrade skips a minor version in which kubeadm removes an obsolete argument.
-    /// kubeadm removes such an argument only during the upgrade to exactly that version.
+    /// Reports obsolete component arguments that would stay on the node. kubeadm removes such an argument only during
+    /// the upgrade to one specific minor version. If the node skips that version, the argument stays.
     ///
-    /// Checks only nodes whose arguments Evenkeel has not read, and assumes that they have the argument.
+    /// This check is only for nodes whose arguments Evenkeel has not read. It assumes that these nodes have the
+    /// argument.
     private func skippedKubeadmCleanups(
         _ node: Node,
         _ old: Int?,
@@ -212,7 +214,7 @@ extension ReleaseCompatibilityCheck {
     }
 
     /// Describes how the release change affects the node, for example `worker-1 has cgroup v1`. Nil if the node is not
-    /// affected. If `weight` is set in the result, it replaces the usual severity of the change.
+    /// affected. The result's `weight` is an optional severity that overrides the usual severity of the change.
     private func subject(of fact: ReleaseChange, _ node: Node) -> (text: String, weight: ReleaseChange.Severity?)? {
         guard let when = fact.when else { return nil }
         if when.cgroups != nil { return cgroupSubject(of: node, fact) }

@@ -19,10 +19,10 @@ package struct Finding: Hashable, Sendable {
     /// The number of affected pods. `pod` is the first of them.
     package var pods: Int
     package var budget: BudgetID?
-    /// The name of the pod, PDB, workload or node that the user must give in a waiver to accept this finding. Nil if
+    /// The name of a pod, PDB, workload or node. To accept this finding, the user gives this name in a waiver. Nil if
     /// the finding cannot be accepted.
     ///
-    /// Special case: a finding that reports an unused waiver stores the whole text of that waiver here.
+    /// If the finding reports an unused waiver, this property holds the whole text of that waiver instead.
     package var subject: String?
     /// The affected workload.
     package var workload: WorkloadID?
@@ -30,7 +30,8 @@ package struct Finding: Hashable, Sendable {
     package var outage: LocalizableMessage?
     /// The change in a Kubernetes release that this finding is about, if any.
     package var fact: ReleaseChangeID?
-    /// The control-plane nodes that must be upgraded before the finding's node, but cannot be upgraded.
+    /// The control-plane nodes that block the node of this finding. They must be upgraded first, but cannot be
+    /// upgraded.
     package var waitsFor: [String] = []
     /// The description of the problem.
     package var problem: LocalizableMessage
@@ -71,7 +72,7 @@ extension Finding {
     /// The English text of `advice`.
     package var fix: String { "\(advice)" }
 
-    /// True if the finding is about data that stays behind in a hostPath folder when the pod moves. The same rule also
-    /// reports emptyDir data, which is deleted instead.
+    /// True if the finding reports hostPath data, which stays on the old node when the pod moves. False for emptyDir
+    /// data, which is deleted. Both kinds of finding use the rule `emptyDirectory`.
     package var leavesData: Bool { rule == .emptyDirectory && node != nil }
 }

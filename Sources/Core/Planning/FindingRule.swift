@@ -9,7 +9,8 @@ extension Finding {
         case exhaustedBudget = "spent-budget"
         /// The API server refuses to evict a pod that two PDBs select.
         case twoBudgets = "two-budgets"
-        /// A workload without a PDB must move a healthy pod while another of its pods is unhealthy.
+        /// A workload has no PDB, and one of its pods is already unhealthy. The drain must still evict a healthy pod of
+        /// that workload.
         case brokenPod = "broken-pod"
         /// Unready pods cannot be evicted, because their PDB is not satisfied.
         case unhealthyPods = "unhealthy-pods"
@@ -21,7 +22,7 @@ extension Finding {
         case evictionForbidden = "eviction-forbidden"
         /// A pod's grace period is longer than the drain timeout.
         case slowShutdown = "slow-shutdown"
-        /// A pod whose controller is no built-in kind.
+        /// A pod's controller is not a built-in Kubernetes kind.
         case unknownController = "unknown-controller"
         /// No other node has enough free capacity for a pod.
         case noCapacity = "no-room"
@@ -54,8 +55,8 @@ extension Finding {
         case nodeNotReady = "node-not-ready"
         /// The Kubernetes version skew policy forbids this upgrade.
         case versionSkew = "version-skew"
-        /// The upgrade passes through a minor version, such as 1.36, for which the user has not specified a patch
-        /// release.
+        /// The upgrade passes through an intermediate minor version, such as 1.36. The user has not specified a patch
+        /// release for that version.
         case unnamedPatch = "unnamed-patch"
         /// A Kubernetes release on the upgrade path requires a change on a node.
         case versionNote = "version-note"
@@ -73,7 +74,7 @@ extension Finding {
         /// A node cannot be upgraded, because the control-plane nodes must go first and some of them cannot be
         /// upgraded.
         case controlPlaneFirst = "control-plane-first"
-        /// No other node satisfies a pod's required pod affinity.
+        /// A pod cannot move, because no other node satisfies its required pod affinity.
         case podAffinity = "pod-affinity"
         /// Every other node violates a pod's required anti-affinity.
         case podAntiAffinity = "pod-anti-affinity"
@@ -83,8 +84,8 @@ extension Finding {
         case volume
         /// A port that a pod binds is taken on every other node.
         case hostPort = "host-port"
-        /// A deadlock: pods of one PDB could only move at the same time, for example because of pod affinity. But the
-        /// PDB lets them move only one after another.
+        /// A deadlock between a PDB and a scheduling rule, such as pod affinity. The rule requires that several pods
+        /// move at the same time. But their PDB lets them move only one after another.
         case budgetDeadlock = "budget-deadlock"
         /// The request names a node that is not in the cluster.
         case missingNode = "missing-node"
@@ -114,15 +115,15 @@ extension Finding {
         case wrongNode = "wrong-node"
         /// Some pods are already Pending, and compete for capacity.
         case pendingPods = "pending-pods"
-        /// The scheduler may preempt other pods to place an evicted pod. The plan instead expects the evicted pod to
-        /// stay Pending until its own node is back.
+        /// An evicted pod may preempt other pods. The plan does not expect this: it assumes that the evicted pod stays
+        /// Pending until its own node is back.
         case preemption
         /// Job pods restart their work from the beginning when they are evicted.
         case jobRunning = "job-running"
         /// Clients reach a volume or a Service only at the IP address of one node, so a drain of that node affects
         /// them.
         case neededAddress = "needed-address"
-        /// The playbook is made for another kind of plan, distribution or operating system.
+        /// The playbook does not support this kind of plan, this Kubernetes distribution, or this operating system.
         case playbookRequirement = "playbook-requirement"
         /// A check over SSH has found that the playbook would fail on a node, or that something on the node would be
         /// lost.
@@ -138,8 +139,8 @@ extension Finding {
 }
 
 extension Finding.Rule {
-    /// The finding rules that report whether the playbook can run on a node. In these findings, `subject` is the
-    /// identifier of the check that failed or could not run.
+    /// The rules of findings that say whether the playbook can run on a node. In such a finding, `subject` identifies
+    /// the check that failed or could not run.
     package static let machineRules: Set<Finding.Rule> = [.playbookRequirement, .machineCheck, .machineUnknown]
 }
 

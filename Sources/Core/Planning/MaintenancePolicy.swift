@@ -11,16 +11,15 @@ package struct MaintenancePolicy: Hashable, Sendable {
     package var pools: [NodePoolMaxUnavailable]
     /// If true, all nodes of a wave are in the same zone.
     package var oneZoneAtATime: Bool
-    /// The disruption limit that Evenkeel applies to workloads without a PDB: how many pods of a workload may be down
-    /// at once. Nil means no limit.
+    /// How many pods of a workload without a PDB may be down at once. Nil means no limit.
     ///
-    /// Applies to the pods of every controller that may have replicas; see `Pod.mayBeReplica`.
+    /// Evenkeel applies this limit to the pods of every controller that may have replicas; see `Pod.mayBeReplica`.
     package var defaultBudget: CountOrPercent?
     /// A small first wave of workers that is watched before the others follow.
     package var canary: CanaryPolicy?
     package var jobs: JobDrainPolicy
-    /// If true, evicted pods are steered away from nodes that are drained in later waves, so that fewer pods must move
-    /// twice. Those nodes get a taint that makes the scheduler prefer other nodes.
+    /// If true, the nodes of later waves get a taint, so that the scheduler prefers other nodes for evicted pods. Fewer
+    /// pods must then move twice.
     package var steering: Bool
     /// If true, pods are moved from full nodes to emptier ones after the last wave.
     package var rebalance: Bool
@@ -90,12 +89,12 @@ package struct CanaryPolicy: Hashable, Sendable {
         self.soak = soak
     }
 
-    /// How many more canary nodes are needed. Canary nodes are workers that are maintained and observed before larger
-    /// waves begin. Nil if normal waves may begin.
+    /// Returns how many more canary nodes are needed, or nil if normal waves may begin. Canary nodes are workers that
+    /// are maintained and observed before larger waves begin.
     ///
-    /// The policy asks for `nodes` canary nodes, and `watched` of them are done. `maxOut` is the maximum size of any
-    /// wave. If `maxOut` is at most `nodes`, one canary wave is enough, because later waves are not larger than `nodes`
-    /// anyway.
+    /// The parameter `nodes` is the number of canary nodes in the policy. The parameter `watched` is the number that
+    /// are already done. `maxOut` is the maximum size of any wave. If `maxOut` is at most `nodes`, no later wave is
+    /// larger than the requested canary wave. One canary wave is then enough.
     static func missing(of nodes: Int, after watched: Int, maxOut: Int) -> Int? {
         if watched == 0 { return max(1, nodes) }
         return watched < nodes && nodes < maxOut ? nodes - watched : nil
@@ -111,8 +110,8 @@ package enum JobDrainPolicy: Hashable, Sendable {
     /// Batch pods are never evicted. The node waits until they finish.
     case never
 
-    /// Whether the plan must consider this risk of evicting the pod. False only if the risk forbids evicting a Job pod,
-    /// and the drain waits for Jobs to finish.
+    /// Whether the plan must consider this risk of evicting the pod. If drains wait for Jobs to finish, a `.forbidden`
+    /// risk of a Job pod is ignored. All other risks are considered.
     package func considers(_ risk: EvictionRisk, of pod: Pod) -> Bool {
         guard case .forbidden = risk, pod.owner?.kind == "Job" else { return true }
         return !waitsForJobs

@@ -1,7 +1,7 @@
 package import ClusterModel
 
-/// Support for planning a node that the plan's author has already cordoned. Normally an existing cordon blocks the
-/// node. The plan therefore stores a waiver (an accepted finding) whose `cordonOwner` names the author.
+/// Lets a plan include a node that the plan's author has cordoned. Normally an existing cordon is a blocking finding.
+/// So the plan stores a waiver, which accepts this finding. The waiver's `cordonOwner` is the author.
 extension Waiver {
     private static let ownCordonReason = " has cordoned it, and makes this plan"
 
@@ -22,17 +22,18 @@ extension Waiver {
         return String(reason.dropLast(ownCordonReason.count))
     }
 
-    /// Whether this waiver (a finding that the user has accepted) is for the cordon that `owner` has set on `node`.
+    /// Whether this waiver accepts that the user `owner` has cordoned `node`. A waiver is the acceptance of a blocking
+    /// finding.
     package func isForCordon(of node: String, by owner: String?) -> Bool {
         cordonOwner != nil && cordonOwner == owner && subject == node
     }
 }
 
 extension MaintenancePolicy {
-    /// The waivers (accepted findings) for nodes that the plan's author had cordoned before planning. Includes only
-    /// nodes that are still cordoned by the same user.
+    /// Returns the waivers for cordons of the plan's author. Such a waiver lets the plan include a node although the
+    /// node is already cordoned. A waiver is left out if its node is no longer cordoned by the same user.
     ///
-    /// - Parameter cluster: The cluster as it was read, with the annotations that say who set each cordon.
+    /// - Parameter cluster: The unmodified cluster. Its node annotations say who set each cordon.
     func ownCordons(in cluster: Cluster) -> [Waiver] {
         waivers.filter { waiver in
             guard let node = cluster.node(waiver.subject), node.unschedulable else { return false }
@@ -42,12 +43,12 @@ extension MaintenancePolicy {
 }
 
 extension Cluster {
-    /// Returns a copy of the cluster in which cordons that `run` has not set are marked as maintenance by others. See
-    /// ``markingCordonsAsExternal(except:)``.
+    /// Returns a copy of the cluster that marks cordons as maintenance by other users or tools. Cordons of the run
+    /// `run` are not marked. See ``markingCordonsAsExternal(except:)``.
     ///
-    /// The cordons in `ownCordons`, which the plan's author has set, are not marked. They stay plain cordons, and the
-    /// run does not remove them. Marking them would hide an `evenkeel.io/hold` annotation or another tool's lock on the
-    /// same node.
+    /// The cordons of the plan's author, given in `ownCordons`, are not marked either. A mark would hide an
+    /// `evenkeel.io/hold` annotation or another tool's lock on the same node. These cordons stay ordinary cordons, and
+    /// the run does not remove them.
     func markingCordonsAsExternal(except run: String?, accepting ownCordons: [Waiver]) -> Cluster {
         var cluster = self
         for waiver in ownCordons where waiver.cordonOwner != run {

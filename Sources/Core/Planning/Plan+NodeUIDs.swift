@@ -1,8 +1,7 @@
 package import ClusterModel
 
 extension Plan {
-    /// The maximum number of node UIDs that a plan stores. This many are enough to recognize the cluster for which the
-    /// plan was made.
+    /// The maximum number of node UIDs that a plan stores. This many UIDs are enough to recognize the plan's cluster.
     private static let maxUIDs = 20
 
     /// A copy of the plan with the UIDs of its nodes. A large plan stores an evenly spaced sample.

@@ -49,8 +49,9 @@ package struct Plan: Hashable, Sendable {
         return waves.flatMap(\.nodes).filter { seen.insert($0).inserted }
     }
 
-    /// A control-plane node that is wrongly missing from the plan. An upgrade that can be rolled back must include all
-    /// control-plane nodes. Nil if no node is missing, or if the plan is not such an upgrade.
+    /// The name of a control-plane node that the plan should include but does not. This applies only to an upgrade that
+    /// can be rolled back: such an upgrade must include all control-plane nodes. Nil for other plans, or if no node is
+    /// missing.
     package var missingServer: String? {
         if request.trialPhase == nil { return nil }
         let planned = Set(nodes)
@@ -80,8 +81,8 @@ package struct Wave: Hashable, Sendable {
     /// Every pod that the wave evicts, each with a node where the pod fits. These nodes show that the cluster has
     /// enough capacity for the wave.
     package var moves: [PlannedPodMove]
-    /// The number of this wave's evictions under each PDB. Also has entries for workloads without a PDB, to which
-    /// Evenkeel applies its own disruption limit.
+    /// How many pods this wave evicts under each PDB. Workloads without a PDB have entries too, because Evenkeel
+    /// applies its own disruption limit to them.
     package var budgets: [DisruptionBudgetUsage]
     /// The version to which this wave upgrades its nodes. Nil if the plan is not an upgrade.
     package var version: Version?
@@ -130,8 +131,7 @@ package struct PlannedPodMove: Hashable, Sendable {
 
 /// The evictions of one wave under one PDB, or under the limit that Evenkeel applies to a workload without a PDB.
 package struct DisruptionBudgetUsage: Hashable, Sendable {
-    /// The PDB's `NAMESPACE/NAME`. For workloads without a PDB, to which Evenkeel applies its own disruption limit: the
-    /// display name of those workloads.
+    /// The PDB's `NAMESPACE/NAME`. If the evicted pods have no PDB, this is the display name of their workloads.
     package var budget: String
     package var evictions: Int
     /// The number of evictions that are allowed at once, by the PDB or by Evenkeel's own limit for a workload without a
@@ -173,7 +173,7 @@ package struct PlanTotals: Hashable, Sendable, Codable {
 package struct EmbeddedPlaybook: Hashable, Sendable, Codable {
     /// The path of the playbook file.
     package var file: String
-    /// The working directory at planning time, against which a relative `file` is resolved.
+    /// The working directory at planning time. If `file` is a relative path, it is relative to this directory.
     package var folder: String?
     package var text: String
     /// The values of the playbook's inputs, without secrets.

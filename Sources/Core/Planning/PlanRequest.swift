@@ -7,7 +7,8 @@ package struct PlanRequest: Hashable, Sendable {
         case upgrade(to: Version)
         /// Runs a playbook on every selected node.
         case maintenance
-        /// Drains a node permanently. `with` names the replacement node, if that has already joined.
+        /// Drains a node permanently. The value `with` names the replacement node, if that node has already joined the
+        /// cluster.
         case replace(node: String, with: String?)
     }
 
@@ -77,8 +78,8 @@ package struct PlanRequest: Hashable, Sendable {
         if case .replace(_, let replacement) = purpose { replacement } else { nil }
     }
 
-    /// Returns the cluster as it will be when the first pod is evicted. If the request replaces a node, the new node
-    /// already has the labels and taints of the old node.
+    /// Returns the cluster in its expected state just before the first eviction. If the request replaces a node, the
+    /// new node already has the labels and taints of the old node.
     package func expectedCluster(from cluster: Cluster) -> Cluster {
         guard case .replace(let node, let replacement?) = purpose else { return cluster }
         return cluster.copyingMetadata(from: node, to: replacement)
@@ -89,8 +90,8 @@ package struct PlanRequest: Hashable, Sendable {
         if case .upgrade(let version) = purpose { version } else { nil }
     }
 
-    /// The version that the playbook installs. In the test phase of an upgrade that can be rolled back, only the
-    /// control plane gets this version. The kubelets stay unchanged.
+    /// The version that the playbook installs. An upgrade that can be rolled back starts with a test phase. In that
+    /// phase, only the control plane gets this version, and the kubelets stay unchanged.
     package var installedVersion: Version? { targetVersion ?? trialPhase?.to }
 }
 

@@ -8,8 +8,8 @@ package struct Waiver: Hashable, Sendable {
     package var subject: String
     package var reason: String
     package var expires: Instant
-    /// The user who has cordoned the node. If set, the waiver accepts only a cordon that this user has set. It does not
-    /// accept an `evenkeel.io/hold` annotation, or another tool's work on the node.
+    /// Limits the waiver to a cordon that this user has set. If not nil, the waiver does not cover an
+    /// `evenkeel.io/hold` annotation, or another tool's work on the node.
     package var cordonOwner: String?
 
     package init(rule: Finding.Rule, subject: String, reason: String, expires: Instant, cordonOwner: String? = nil) {
@@ -51,8 +51,8 @@ extension Pod {
 }
 
 extension MaintenancePolicy {
-    /// Whether the user has accepted a blocking finding of `rule` for one of the object names in `subjects`. Waivers
-    /// that have expired by `moment` are ignored.
+    /// Whether the user has accepted a finding of the kind `rule` for one of the objects named in `subjects`. The user
+    /// accepts a finding with a waiver. Waivers that have expired by `moment` are ignored.
     package func waives(_ rule: Finding.Rule, subjects: [String], at moment: Instant) -> Bool {
         waivers.contains {
             $0.rule == rule && $0.cordonOwner == nil && moment < $0.expires && subjects.contains($0.subject)
@@ -61,11 +61,12 @@ extension MaintenancePolicy {
 }
 
 extension Finding.Rule {
-    /// True if the user may accept a blocking finding of this rule with a waiver. That is not possible for version
-    /// skew, or for the policy's own limits.
+    /// True if the user may accept findings of this kind with a waiver, so that they block no drain. That is not
+    /// possible for version skew, or for the limits that the user's own policy sets.
     package var isWaivable: Bool { Self.waivable.contains(self) }
 
-    /// The finding rules whose blocking findings the user may accept with a waiver, in declaration order.
+    /// The kinds of findings that the user may accept with a waiver, so that they block no drain. They are listed in
+    /// the order of their declaration.
     package static let waivable: [Finding.Rule] = [
         .impossibleBudget, .exhaustedBudget, .twoBudgets, .unhealthyPods, .barePod, .noCapacity, .pinnedPod,
         .uncountedBudget,

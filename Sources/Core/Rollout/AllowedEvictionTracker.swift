@@ -4,21 +4,21 @@ import Planning
 /// Counts how many pods may be evicted right now, so that no disruption limit is exceeded and few evictions are
 /// refused.
 ///
-/// The API server enforces PDBs, but two other limits are enforced only by this type. One is the limit that Evenkeel
-/// applies to workloads without a PDB. The other is one pod at a time for a PDB that the user has allowed Evenkeel to
-/// bypass.
+/// The API server enforces PDBs. This type alone enforces two more limits. The first is Evenkeel's default limit for
+/// workloads without a PDB. The second applies if the user allows bypassing a PDB: its pods are then deleted only one
+/// at a time.
 struct AllowedEvictionTracker {
     enum EvictionDecision: Hashable {
         case mayBeEvicted
-        /// The PDB allows no disruption, although none of its pods is missing. Only a Kubernetes operator (a controller
-        /// that manages the pod) can relax the PDB or move the pod. Some of these controllers do so when they see an
-        /// eviction request, so Evenkeel may send the request.
+        /// The PDB allows no disruption, although none of its pods is missing. Only the Kubernetes operator that
+        /// manages the pod can relax the PDB or move the pod. Some operators do that when they see an eviction request.
+        /// So Evenkeel may send the request anyway.
         case mayAskOperator
         /// The pod may be deleted in spite of its PDBs, because the user has allowed that with a waiver (an accepted
         /// finding). `isRefused` is true if the API server will never allow an eviction of the pod.
         case mayBeDeleted(waiver: String, isRefused: Bool)
-        /// The user allows deleting the pods of this PDB, but only one at a time. Another pod of the PDB is removed
-        /// first.
+        /// The pod must wait, because another pod of its PDB is being deleted. The user allows bypassing this PDB, but
+        /// only for one pod at a time.
         case mustWaitForOtherPod
         case mustStay
 
@@ -34,12 +34,13 @@ struct AllowedEvictionTracker {
     /// For each cordoned node and each workload: the number of pods that can run only on that node. After their
     /// eviction, these pods stay Pending until the node is uncordoned.
     private let waiting: [String: [WorkloadID: Int]]
-    /// For each PDB or workload: the pods that were just evicted, but that the watch does not show as terminating yet.
-    /// `staying` is the number of all these pods. `healthy` is the number of those that still appear healthy.
+    /// For each PDB or workload: counts of the pods that were just evicted. The watch does not show these pods as
+    /// terminating yet. The field `staying` counts all of them. The field `healthy` counts those that still appear
+    /// healthy.
     private var leaving: [DisruptionLimitKey: (staying: Int, healthy: Int)] = [:]
     private var disruptionsLeft: [DisruptionLimitKey: Int] = [:]
-    /// The PDBs that the current batch of evictions already bypasses, with the user's permission. One pod of each of
-    /// these PDBs was chosen for deletion, so no second pod of that PDB may be deleted.
+    /// The PDBs that already have one pod chosen for deletion in the current batch of evictions. The user allows
+    /// bypassing these PDBs, but only for one pod at a time. So no second pod of these PDBs may be deleted.
     private var exceededBudgets: Set<BudgetID> = []
 
     private enum DisruptionLimitKey: Hashable {
@@ -83,8 +84,8 @@ struct AllowedEvictionTracker {
         }
     }
 
-    /// Decides whether the pod may be evicted now. If so, subtracts one from the disruptions that the pod's PDBs or its
-    /// workload still allow.
+    /// Decides whether the pod may be evicted now. If so, uses up one allowed disruption of the pod's PDBs, or of its
+    /// workload's default limit.
     mutating func reserveEviction(of pod: Pod) -> EvictionDecision {
         guard pod.phase == .running else { return .mayBeEvicted }
         let budgets = cluster.budgets(of: pod)
@@ -106,9 +107,8 @@ struct AllowedEvictionTracker {
         return permission(for: pod, under: budgets)
     }
 
-    /// Decides between eviction and deletion for a pod that may leave. The API server always refuses to evict a pod
-    /// with several PDBs (HTTP 500). Such a pod is deleted instead, if the user has allowed that with a waiver (an
-    /// accepted finding).
+    /// Decides whether the drain evicts the pod or deletes it. The API server always refuses to evict a pod with
+    /// several PDBs (HTTP 500). The user can accept that finding with a waiver. The pod is then deleted instead.
     private func permission(for pod: Pod, under budgets: [DisruptionBudget]) -> EvictionDecision {
         guard budgets.count > 1 else { return .mayBeEvicted }
         let subjects = pod.waiverSubjects + budgets.map { "\($0.id)" }
@@ -175,9 +175,11 @@ struct AllowedEvictionTracker {
         .workload(cluster.snapshot.defaultBudgetOwner(of: workload))
     }
 
-    /// Evenkeel applies its own disruption limit to workloads without a PDB. True if one more pod may be evicted
-    /// although that limit is used up. The user must have allowed this with a waiver (an accepted finding). Also, the
-    /// workload must have as many healthy pods as when the wave began. So its pods leave one at a time.
+    /// True if one more pod may be evicted although the workload's default disruption limit is used up. Evenkeel
+    /// applies that limit to workloads without a PDB.
+    ///
+    /// The user must have allowed exceeding the limit with a waiver. The workload must also have as many healthy pods
+    /// as when the wave began. The second condition makes the pods leave one at a time.
     private func mayExceed(_ account: DisruptionLimitKey, _ healthy: Int) -> Bool {
         guard case .workload(let id) = account, waiver(of: Self.budgetRules, ["\(id.namespace)/\(id.name)"]) != nil
         else {
@@ -193,12 +195,12 @@ struct AllowedEvictionTracker {
         return totalBefore > 0 && (isGrouped ? healthyPods : healthy) >= totalBefore
     }
 
-    /// Counts the workload's evicted pods that can run only on `node`, and so stay Pending until `node` is uncordoned.
+    /// Counts the workload's evicted pods that can run only on `node`. They stay Pending until `node` is uncordoned.
     /// The caller counts these pods as healthy. Otherwise they would use up the disruption limit, and the drain of
     /// `node` would never finish.
     ///
-    /// Returns 0 if the workload has several pods, and only one of them is tied to the node. The drain evicts that pod
-    /// last, so the pod blocks no other eviction.
+    /// Returns 0 if only one of the workload's several pods needs `node`. The drain evicts that pod last, so it blocks
+    /// no other eviction.
     private func podsWaitingForNode(of workload: WorkloadID, on node: String?) -> Int {
         guard let node, let waiting = waiting[node],
             !cluster.snapshot.groupLeaders.contains(cluster.snapshot.defaultBudgetOwner(of: workload))

@@ -1,10 +1,10 @@
 import ClusterModel
 
-/// A cheap check of whether PDBs or the pod order of StatefulSets block the drain of a node right now. It avoids the
-/// expensive validation against the live cluster for nodes that would fail anyway.
+/// Checks quickly whether PDBs or the pod order of StatefulSets block the drain of a node right now. If they do, the
+/// run can skip the expensive full validation of that drain against the live cluster.
 ///
-/// A node that passes this check may still fail the full validation. This check does not consider waivers (findings
-/// that the user has accepted). With waivers, only the full validation can decide.
+/// A node that passes this check may still fail the full validation. This check ignores waivers, which are findings
+/// that the user has accepted. So if the run has waivers, only the full validation can decide.
 struct BudgetPrecheck {
     fileprivate enum DisruptionLimitKey: Hashable {
         case budget(BudgetID)
@@ -14,8 +14,8 @@ struct BudgetPrecheck {
         case order(PodID)
     }
 
-    /// The disruption limit, such as a PDB, that blocks the drain of a node. Also stores how many of the node's pods,
-    /// at least, count against this limit.
+    /// The disruption limit, such as a PDB, that blocks the drain of a node. Also stores the minimum number of
+    /// evictions that the drain needs under this limit.
     struct BlockingDisruptionLimit: Sendable {
         fileprivate var account: DisruptionLimitKey
         fileprivate var pods: Int
@@ -78,9 +78,9 @@ struct BudgetPrecheck {
         return allowed <= 0 || pendingEvictions[blocker.account].map { $0 + blocker.pods > allowed } ?? false
     }
 
-    /// Returns the disruption limits that an eviction of the pod counts against: its PDBs, or Evenkeel's own limit for
-    /// workloads without a PDB. Ignores PDBs that a Kubernetes operator manages, because the operator may relax them
-    /// when the drain starts.
+    /// Returns the disruption limits that an eviction of the pod counts against. These are the pod's PDBs, or
+    /// Evenkeel's default limit for workloads without a PDB. PDBs of a Kubernetes operator are left out, because the
+    /// operator may relax them when the drain starts.
     private func limitKeys(of pod: Pod) -> [DisruptionLimitKey] {
         guard pod.isEvictable, pod.isHealthy, pod.phase == .running, !pod.startsFirst, pod.owner?.kind != "Job" else {
             return []

@@ -15,9 +15,11 @@ package enum HaltReasonCode: String, Hashable, Sendable, Codable {
     case interrupted
     case other
 
-    /// Returns the code of a halt in the journal. Older builds stored no code, or `other` for an interrupted run, so the
-    /// text of the reason decides in these cases. The whole sentence must match, because a reason can end with a step's
-    /// output, which may contain any words.
+    /// Determines why a run has halted, from the code and the text that the journal has stored.
+    ///
+    /// Older releases stored no code, or stored `other` for an interrupted run. In these cases the text decides. The
+    /// whole text must equal a known sentence. A partial match is unsafe, because the text may end with any output of a
+    /// playbook step.
     package init(stored: HaltReasonCode?, reason text: String) {
         let wave = text.split(separator: " ").dropFirst().first.flatMap { Int($0) }
         if text == "interrupted" {

@@ -1,5 +1,5 @@
-/// The actions (`RunEffect`s), such as evictions, that a run has requested and that have not finished yet. They are
-/// indexed by node, because a run with large waves often looks up the actions of one node.
+/// The unfinished actions (`RunEffect`s) of a run, such as evictions. They are indexed by node, because a run with
+/// large waves often looks up the actions of one node.
 struct InFlightEffects: Sendable {
     private var onNodes: [String: Set<RunEffect>] = [:]
     private var others: Set<RunEffect> = []

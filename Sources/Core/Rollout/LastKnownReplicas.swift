@@ -11,7 +11,7 @@ import ClusterModel
 /// evicted pods.
 struct LastKnownReplicas: Sendable {
     private(set) var wanted: [WorkloadID: Int] = [:]
-    /// For each workload: the times at which pods disappeared that this run had not evicted. If such a pod is not
+    /// For each workload: the times when pods disappeared without an eviction by this run. If such a pod is not
     /// replaced within a minute, the workload's estimated replica count is lowered.
     private var losses: [WorkloadID: [Instant]] = [:]
     /// The pods as they were just before the watch on the cluster broke. Contains only the pods of workloads whose
@@ -33,9 +33,9 @@ struct LastKnownReplicas: Sendable {
         }
     }
 
-    /// After a resume, sets the workload's estimated replica count to `pods`, the number of pods that it had earlier.
-    /// `present` is the number of pods that exist now. If the missing pods are not replaced by the time `end`, the
-    /// estimate is lowered again.
+    /// Restores the workload's estimated replica count after the run is resumed. `pods` is the number of pods that the
+    /// workload had earlier, and `present` is the number now. If the missing pods are not replaced by the time `end`,
+    /// the estimate is lowered again.
     mutating func restoreCount(_ pods: Int, of workload: WorkloadID, present: Int, until end: Instant) {
         if pods <= present { return }
         wanted[workload] = pods
@@ -50,8 +50,8 @@ struct LastKnownReplicas: Sendable {
         if losses[workload, default: []].count < missing { losses[workload, default: []].append(instant) }
     }
 
-    /// Extends by `gap` the time in which pods that have disappeared must be replaced. `gap` is how long the watch on
-    /// the cluster was down. The API server may have been down too, and then no controller could replace a pod.
+    /// Gives controllers more time to replace pods that have disappeared. The extra time, `gap`, is how long the watch
+    /// on the cluster was down. The API server may have been down too, and then no controller could replace a pod.
     mutating func extend(by gap: Duration) {
         if gap > .zero { losses = losses.mapValues { $0.map { $0 + gap } } }
     }
@@ -127,10 +127,12 @@ extension RunStateMachine {
         for id in replicas.wanted.keys { publishReplicas(id) }
     }
 
-    /// After a resume, estimates the workload's desired replicas from its healthy pods at the start of the wave. The
-    /// current pod count may be too low, because the run may have evicted pods just before it stopped. But an
-    /// autoscaler may also have removed the missing pods. So the run waits for them only until the timeout for the
-    /// recovery of workloads.
+    /// Estimates the workload's desired replicas after the run is resumed. The current pod count may be too low,
+    /// because the run may have evicted pods just before it stopped. So the estimate is the number of healthy pods at
+    /// the start of the wave.
+    ///
+    /// However, an autoscaler may have removed the missing pods on purpose. So the run waits for them only until the
+    /// timeout `recover` expires.
     private mutating func restorePodCount(of workload: WorkloadID, present: Int) {
         guard let lastNodeEventAt, now.since(lastNodeEventAt) < spec.timeouts.recover else { return }
         let end = lastNodeEventAt + spec.timeouts.recover

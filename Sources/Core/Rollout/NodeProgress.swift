@@ -7,7 +7,7 @@ package struct NodeProgress: Hashable, Sendable {
     package var isCordoned = false
     /// True if a cordon was requested, and its outcome is unknown.
     var mayBeCordoned = false
-    /// How often the run found the node uncordoned during its maintenance.
+    /// How often a user or another tool has uncordoned the node during its maintenance.
     package internal(set) var externalUncordons = 0
     /// True if the run was interrupted while it drained the node. The cluster may have changed since. So before the
     /// drain continues, Evenkeel must check again on the live cluster that the drain is safe.
@@ -18,7 +18,8 @@ package struct NodeProgress: Hashable, Sendable {
     package var isPoweredOff = false
     /// The number of completed playbook steps.
     package var stepsDone = 0
-    /// Set if the current playbook step has started a reboot: the node's boot ID from before that reboot.
+    /// The node's boot ID from before the reboot that the current playbook step has started. Nil if the step has
+    /// started no reboot.
     package var rebootedFrom: String?
     /// The time when the current playbook step sent the reboot command to the node.
     var rebootOrderedAt: Instant?
@@ -68,8 +69,8 @@ package struct NodeProgress: Hashable, Sendable {
         /// The kubelet's last heartbeat time in the Node object, as Evenkeel saw it right after the reboot. Nil if
         /// Evenkeel could not see the Node object at that moment.
         var heartbeat: Instant?
-        /// The time when Evenkeel sent the reboot command. Nil if a playbook script rebooted the node itself, or if a
-        /// later step has changed the node.
+        /// The time when Evenkeel sent the reboot command. Nil if a playbook script rebooted the node itself. Also nil
+        /// if a later playbook step has changed the node, because the reboot then no longer shows its current state.
         var orderedAt: Instant?
     }
 
@@ -139,8 +140,8 @@ package struct NodeProgress: Hashable, Sendable {
             leaving[uid] = pod
             leavingSince[uid] = instant
             (retryAt[uid], refusals[uid]) = (nil, nil)
-            // The API server has accepted an eviction from this node. The run requests evictions from a node that was
-            // powered off only after its kubelet has reported again. So the node cannot be powered off any more.
+            // An eviction from this node shows that the node is no longer powered off. The reason: after a power-off,
+            // the run evicts pods only when the node's kubelet has reported again.
             isPoweredOff = false
         case .evictionRefused(_, _, let uid, let reason, let retryAt):
             self.retryAt[uid] = retryAt

@@ -27,8 +27,8 @@ package struct NodeSkipReason: Hashable, Sendable {
     /// Returns the reason for skipping a node that a user or another tool has uncordoned during its maintenance. `done`
     /// is the number of completed playbook steps.
     ///
-    /// - Parameter owner: who has cordoned the node again since, according to the node's annotation. Empty if the new
-    ///   cordon has no such annotation. Nil if the node is still uncordoned.
+    /// - Parameter owner: Nil if the node is still uncordoned. If the node was cordoned again, an annotation may name
+    ///   who did that, and `owner` is that name. Empty if the annotation is missing.
     static func takenOver(by owner: String?, _ done: Int, of steps: Int) -> NodeSkipReason {
         let who = owner.map { $0.isEmpty ? "somebody else" : $0 }
         let what = who.map { "was given back during its maintenance, and is cordoned by \($0) now" }

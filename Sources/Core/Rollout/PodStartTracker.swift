@@ -8,8 +8,8 @@ struct PodStartTracker: Sendable {
         var reason: String
     }
 
-    /// The first pod that was scheduled to a node after the node's maintenance, while that pod has not started yet. Its
-    /// start will show that the node can run pods.
+    /// A pod that has not started yet, and that is the first pod on a node after the node's maintenance. When the pod
+    /// starts, the run knows that the node can run pods.
     struct PendingFirstPodOnNode: Sendable {
         var pod: PodID
         var since: Instant
@@ -18,11 +18,11 @@ struct PodStartTracker: Sendable {
     /// The test pods (probe pods) that have not started yet, by node. A resumed run does not restore them from the
     /// journal.
     var probes: [String: PendingProbePod] = [:]
-    /// For each node: the first pod that was scheduled to it after its maintenance, while that pod has not started. A
-    /// resumed run does not restore these entries from the journal.
+    /// For each node: the first pod that was scheduled to the node after its maintenance. The run is waiting for this
+    /// pod to start. A resumed run does not restore these entries from the journal.
     var firstPods: [String: PendingFirstPodOnNode] = [:]
-    /// For each cordoned node: the pods from before its drain whose replacements may stay Pending until this node is
-    /// uncordoned. A resumed run does not restore these entries from the journal.
+    /// For each cordoned node: copies of some pods that ran there before the drain. The replacements of these pods may
+    /// stay Pending until the node is uncordoned. A resumed run does not restore these entries from the journal.
     var waitingPods: [String: [Pod]] = [:]
     /// The nodes that have not yet shown that they can start pods after their maintenance. No test pod (probe pod) was
     /// run on them, and no other pod has started on them.
@@ -47,8 +47,9 @@ struct PodStartTracker: Sendable {
         default: break
         }
         if event.isEvictionEvent { return }
-        // An event can reset a node's progress, for example before its upgrade to the next minor version. So keep in
-        // the set only the nodes on which the run still waits for a first pod to start.
+        // Keep only the nodes that still wait for their first pod to start after the maintenance. The event may have
+        // reset a node's progress, for example before its upgrade to the next minor version. Such a node no longer
+        // belongs in the set.
         unprovenNodes = unprovenNodes.filter { nodes[$0]?.podStartCheck == .awaitsFirstPod }
         failedNodes = failedNodes.filter { nodes[$0]?.hasFailedVerification == true }
         firstPods = firstPods.filter { unprovenNodes.contains($0.key) }

@@ -14,8 +14,8 @@ package enum RunEffect: Hashable, Sendable, Codable {
     case prepare(node: String)
     case cordon(node: String)
     case evict(node: String, pod: PodID, uid: String)
-    /// Delete the pod and ignore its PDBs. The user has allowed this by accepting a finding of the plan, and `waiver`
-    /// describes that decision.
+    /// Delete the pod and ignore its PDBs. The user has allowed this by accepting a finding of the plan. The value
+    /// `waiver` describes that permission.
     case delete(node: String, pod: PodID, uid: String, waiver: String)
     /// Run the playbook step on the node. If an earlier attempt of this step had started a reboot, `rebootedFrom` is
     /// the boot ID from before that reboot.
@@ -26,15 +26,15 @@ package enum RunEffect: Hashable, Sendable, Codable {
     /// delete it.
     case runProbePod(node: String)
     case uncordon(node: String)
-    /// Copy the user-set labels, taints and annotations from `node` to `heir`, the node that replaces it.
+    /// Copy the user-set labels, taints and annotations from `node` to `replacementNode`.
     case copyNodeMetadata(node: String, replacementNode: String)
     /// Remove the pods from a node whose machine is powered off.
     case evacuate(node: String)
     /// Delete the Node object of a node that is removed permanently.
     case deleteNode(node: String)
     /// Update which nodes have Evenkeel's `PreferNoSchedule` taint, which makes the scheduler prefer other nodes. Add
-    /// the taint to the nodes in `mark`, and remove it from those in `unmark`. Afterwards exactly `nodes` have the
-    /// taint.
+    /// the taint to the nodes in `taint`, and remove it from the nodes in `untaint`. Afterwards, only the nodes in
+    /// `nodes` have the taint.
     case steer(nodes: [String], taint: [String], untaint: [String])
     /// After the last wave, measure how full the nodes are. If `mayMove` is true, also choose the next pod to move to
     /// an emptier node.

@@ -22,15 +22,15 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case cordoned(node: String)
     /// The API server has accepted the eviction of the pod.
     case evictionAdmitted(node: String, pod: PodID, uid: String)
-    /// The pod was deleted instead of evicted, in spite of its PDBs. The user has allowed this with a waiver (an
-    /// accepted finding) in the plan.
+    /// The pod was deleted instead of evicted, in spite of its PDBs. The user has allowed this by accepting a finding
+    /// of the plan. The value `waiver` describes that permission.
     case deletionAdmitted(node: String, pod: PodID, uid: String, waiver: String)
     /// The API server has refused the eviction for now.
     case evictionRefused(node: String, pod: PodID, uid: String, reason: String, retryAt: Instant)
     /// The pod no longer exists.
     case podGone(node: String, pod: PodID, uid: String)
-    /// No evictable pod is left on the node. For a node that is removed permanently, the replacement pods also run on
-    /// other nodes by now.
+    /// No evictable pod is left on the node. If the node is removed permanently, this event also means that the
+    /// replacement pods run on other nodes.
     case drained(node: String)
     /// A step is about to reboot the node. `bootID` is the boot ID from before the reboot.
     case rebooting(node: String, step: Int, bootID: String)
@@ -57,13 +57,13 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case recovered(node: String)
     /// The node is permanently out of service, and stays cordoned.
     case retired(node: String)
-    /// The user-set labels, taints and annotations of `node` were copied to `heir`, the node that replaces it. `gained`
-    /// lists the entries that were added to `heir`.
+    /// The user-set labels, taints and annotations of `node` were copied to `replacementNode`. The value `added` lists
+    /// the entries that `replacementNode` has gained.
     case metadataCopied(node: String, replacementNode: String, added: [String])
     /// The node is permanently out of service, and its Node object is deleted.
     case deleted(node: String)
-    /// The node's machine is powered off, and `proof` describes the evidence. From now on, the node's pods are removed
-    /// without waiting for the kubelet.
+    /// The node's machine is powered off. The value `evidence` says how this is known. From now on, the node's pods are
+    /// removed without waiting for the kubelet.
     case declaredPoweredOff(node: String, evidence: String)
     /// The node's member was removed from etcd.
     case etcdMemberRemoved(node: String, member: String)
@@ -71,11 +71,12 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case evacuated(node: String)
     /// All nodes of the wave are back, and the workloads are as healthy as before the wave.
     case waveFinished(wave: Int)
-    /// The run is about to update Evenkeel's `PreferNoSchedule` taint, so from now on each of `nodes` may have it. The
-    /// taint makes the scheduler avoid nodes that still await maintenance.
+    /// The run is about to put Evenkeel's `PreferNoSchedule` taint on nodes. From now on, each node in `nodes` may have
+    /// the taint. The taint steers new pods away from nodes that still await maintenance.
     case steering(nodes: [String])
-    /// The run has updated Evenkeel's `PreferNoSchedule` taint, and now exactly `nodes` have it. The taint makes the
-    /// scheduler avoid nodes that still await maintenance. If setting the taint failed, `trouble` describes the error.
+    /// The run has updated Evenkeel's `PreferNoSchedule` taint. Now only the nodes in `nodes` have it. The taint steers
+    /// new pods away from nodes that still await maintenance. If setting the taint failed, `failure` describes the
+    /// error.
     case steered(nodes: [String], failure: String?)
     case nodeFailed(node: String, phase: NodePhase, reason: String)
     /// A node of the cluster turned NotReady. It does not have to be a node of the plan.
@@ -85,8 +86,8 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case skipRequested(node: String, by: String)
     /// The run was asked to stop.
     case interrupted
-    /// Records who asked the run to stop; an `interrupted` event follows. `who` is `USER@HOST`, or nil if unknown. If
-    /// the request was a signed instruction to `evenkeel agent`, `who` names that instruction.
+    /// Records who asked the run to stop; an `interrupted` event follows. `user` is `USER@HOST`, or nil if unknown. The
+    /// request can also be a signed instruction to `evenkeel agent`. In that case, `user` names the instruction.
     case stopRequested(by: StopRequester, user: String?)
     /// The run has halted: no action is in progress, and none will start. `code` is nil only in journals of older
     /// releases.
@@ -110,7 +111,7 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case undone(node: String, step: Int, report: PlaybookStepResult)
     /// The node stays cordoned, for example because an abort cannot uncordon it safely.
     case leftCordoned(node: String, reason: String)
-    /// The run is aborted and cannot be resumed. Earlier `left` events name the nodes that stay cordoned.
+    /// The run is aborted and cannot be resumed. Earlier `leftCordoned` events name the nodes that stay cordoned.
     case aborted
     /// A gate (a user-defined check that the run waits for) has passed at this point of the run.
     case gatePassed(gate: String, point: HealthGateTrigger)
@@ -267,8 +268,8 @@ package struct RunSession: Hashable, Sendable, Codable {
     /// SHA-256 of each file that the run uploads to nodes, in hexadecimal. Nil if there are no such files, or too many
     /// to record.
     package var files: [String: String]?
-    /// The maintenance windows of the run. For an automatically started run, also the entry under `maintenance` in the
-    /// settings that started it. Nil in journals of older releases.
+    /// The maintenance windows of the run. If a schedule in the settings started the run, also the name of that
+    /// schedule. Nil in journals of older releases.
     package var conditions: RunStartSettings?
 
     package init(

@@ -4,15 +4,15 @@ package import Planning
 /// The plan and the settings that the state machine needs for one run.
 package struct RunSpec: Hashable, Sendable {
     package var waves: [Wave]
-    /// The run's ID. When the run cordons a node, it writes this ID into an annotation on the node, to mark the cordon
-    /// as its own. If the ID is nil, the run treats every cordon with such an annotation as its own.
+    /// The run's ID. When the run cordons a node, it writes this ID into an annotation on the node. That is how the run
+    /// recognizes its own cordons. If the ID is nil, the run treats the cordons of all Evenkeel runs as its own.
     package var run: String?
     /// The names of the playbook's steps for each node.
     package var steps: [String: [String]]
     /// The nodes that have preparation steps, which run before any node is cordoned.
     package var nodesToPrepare: Set<String>
-    /// The node that is upgraded first, and whose playbook moves the whole cluster to the new version. The run cannot
-    /// continue without this node. Nil if there is none.
+    /// The control-plane node that is upgraded first. Its playbook steps move the whole cluster to the new version, so
+    /// the run cannot continue without this node. Nil if the playbook has no special steps for a first node.
     package var leader: String?
     /// The indices of the steps that can be undone, by node.
     package var undoableSteps: [String: Set<Int>]
@@ -30,8 +30,8 @@ package struct RunSpec: Hashable, Sendable {
     /// True if the nodes are uncordoned after their maintenance. False if they are removed permanently: they are
     /// drained, and stay cordoned.
     package var returnsNodes: Bool
-    /// The node that replaces a node which is removed permanently. Before the first eviction, the old node's labels,
-    /// taints and annotations are copied to the replacement node.
+    /// The new node that takes the place of a permanently removed node. Before the first eviction, the old node's
+    /// labels, taints and annotations are copied to the new node.
     package var replacementNode: String?
     /// True if the Node objects of removed nodes are deleted at the end.
     package var deletesNodes: Bool
@@ -44,9 +44,9 @@ package struct RunSpec: Hashable, Sendable {
     /// The maximum number of nodes that are unavailable at the same time. If nil, the only limit is that each wave must
     /// be validated as safe on the live cluster.
     package var maxOut: CountOrPercent?
-    /// How many extra nodes may be drained while the maximum number of nodes (`maxOut`) is already in maintenance.
-    /// These extra nodes wait, drained, until their playbook may start. Applies only if nodes may start before their
-    /// wave (`pace` is `eager`). Nil means none.
+    /// How many extra nodes may be drained in advance, when `maxOut` nodes are already in maintenance. An extra node
+    /// stays empty until its playbook may start. Nil means no extra nodes. Applies only if `pace` is `eager`, which
+    /// lets nodes start before their wave.
     package var drainAhead: CountOrPercent?
     /// The maximum number of concurrent evictions, over all nodes. Nil means no limit.
     package var maxConcurrentEvictions: Int?
@@ -54,9 +54,10 @@ package struct RunSpec: Hashable, Sendable {
     package var lastWave: Int?
     /// True if `evenkeel maintain` or `evenkeel agent` has started the run automatically.
     ///
-    /// When such a run must wait for the next maintenance window, it halts instead of sleeping. So the time, the
-    /// settings and the agent's instructions are read again before the run continues. Such a run also counts as
-    /// finished if the preparation steps failed on some nodes.
+    /// Such a run does not sleep until the next maintenance window: it halts, and is resumed later. This way, Evenkeel
+    /// reads the current time, the settings and the agent's instructions again before the run continues.
+    ///
+    /// Such a run also counts as finished even if the preparation steps failed on some nodes.
     package var isUnattended = false
     /// True if the run may start no new wave. It only finishes the nodes that are already in maintenance. Then it
     /// halts, in the same way as at the end of a maintenance window.
@@ -146,8 +147,8 @@ package struct RunSpec: Hashable, Sendable {
 /// The options for checking that a node can start pods after its maintenance. The values depend on the orchestrator,
 /// such as Kubernetes or Docker Swarm.
 package struct PodStartCheckOptions: Hashable, Sendable {
-    /// How long a node can still be shown as Ready after its node agent (such as the kubelet) or its container runtime
-    /// has stopped.
+    /// The time that a broken node needs to turn NotReady. It starts when the node agent, such as the kubelet, or the
+    /// container runtime stops.
     package var notReadyDelay: Duration
 
     package init(notReadyDelay: Duration) { self.notReadyDelay = notReadyDelay }
@@ -163,10 +164,11 @@ package enum NextWaveStartPolicy: String, Hashable, Sendable, Codable, CaseItera
 }
 
 extension RunSpec {
-    /// Returns a copy of these settings, adjusted for a run whose internal clock is ahead of the wall clock by `lead`.
+    /// Returns a copy of these settings with all wall-clock times converted to the run's internal clock.
     ///
-    /// The run's clock never goes backwards, so it is ahead after the computer's clock was set back. The adjustment is
-    /// needed because maintenance windows, expiry dates and the cluster's timestamps refer to the wall clock.
+    /// The run's clock never goes backwards. So if the computer's clock is set back, the run's clock is ahead of it by
+    /// `lead`. Maintenance windows, expiry dates and the cluster's timestamps use the wall clock, and need this
+    /// correction.
     package func ahead(by lead: Duration) -> RunSpec {
         var spec = self
         spec.windows.clockOffset = lead
@@ -207,8 +209,8 @@ package struct RunTimeouts: Hashable, Sendable {
     package var pod: Duration?
     /// The timeout for a node to become Ready after its maintenance.
     package var nodeReady: Duration
-    /// The timeout for the workloads to become healthy after a wave. Before a wave, the same timeout limits how long
-    /// the run waits until the wave is safe to start on the live cluster.
+    /// The timeout for the workloads to become healthy after a wave. The same timeout also applies before a wave. There
+    /// it limits how long the run waits for the wave's nodes to become safe to drain.
     package var recover: Duration
 
     package init(

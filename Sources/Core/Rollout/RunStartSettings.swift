@@ -1,6 +1,6 @@
-/// The conditions under which a run was started, such as its maintenance windows. Each process that resumes the run
-/// records them again, in the journal and in the cluster. So the user need not repeat them as command-line options on a
-/// resume.
+/// The settings that a run was started with, such as its maintenance windows. They are stored in the journal and in the
+/// cluster, and stored again on each resume. So the user need not repeat them as command-line options to resume the
+/// run.
 package struct RunStartSettings: Hashable, Sendable, Codable {
     /// The maintenance windows, in the format of the settings file. Empty if work is always allowed.
     package var windows: [String]
@@ -10,8 +10,8 @@ package struct RunStartSettings: Hashable, Sendable, Codable {
     /// The name of the schedule that started the run: an entry under `maintenance` in the settings. Nil for a run that
     /// a user started.
     package var maintenance: String?
-    /// `evenkeel agent` can receive recurring maintenance as an order: a signed instruction with a serial number. If
-    /// such an order started this run, this is its serial number. Otherwise nil.
+    /// The serial number of the order that started this run. An order is a signed instruction to `evenkeel agent`, here
+    /// for recurring maintenance. Nil if no order started the run.
     package var order: Int?
 
     package init(windows: [String] = [], followsSettings: Bool = false, maintenance: String? = nil, order: Int? = nil) {
@@ -23,8 +23,7 @@ package struct RunStartSettings: Hashable, Sendable, Codable {
 
 /// The source of a request to stop a run. The journal stores the raw values.
 package enum StopRequester: String, Hashable, Sendable, Codable {
-    /// A user asked for the stop, with `evenkeel pause` or with a signed order (a signed instruction to Evenkeel's
-    /// agent).
+    /// A user asked for the stop, with `evenkeel pause` or with a signed instruction to `evenkeel agent`.
     case person
     /// Ctrl-C, or a signal whose sender is not known.
     case signal

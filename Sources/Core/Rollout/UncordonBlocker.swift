@@ -15,8 +15,8 @@ enum UncordonBlocker {
     /// was first read.
     case probePod(reason: String?)
     /// Evenkeel cannot start a test pod on the node, so it must rely on the node's Ready condition. But that condition
-    /// may be older than the last playbook step. So the run waits until the time `until`, by which a broken node would
-    /// be NotReady.
+    /// may be older than the last playbook step. So the run waits long enough for a broken node to turn NotReady. The
+    /// associated value is the end of this wait.
     case staleReady(until: Instant)
 
     /// Describes why the node cannot be uncordoned.
@@ -54,9 +54,9 @@ extension RunStateMachine {
         if let missing = requiredReadiness(of: node).missingComponent(on: liveNode, in: cluster) {
             return .missingComponent(missing)
         }
-        // Check the node's version, unless the node failed after its uncordon. Such a node already passed this check
-        // before the uncordon. After the failure it was moved to the current wave, which may upgrade to a later version
-        // than this node needed.
+        // Check the node's version, unless the node failed after its uncordon. Such a node has already passed the
+        // version check. Its failure has moved it from its own wave to the current wave. The current wave may have a
+        // higher target version, which does not apply to this node.
         if let wantedVersion, !progress.hasFailedInService, !cluster.snapshot.satisfies(wantedVersion, on: liveNode) {
             if liveNode.kubeletVersion?.satisfies(wantedVersion) == true { return .oldServer(wantedVersion) }
             return .oldKubelet(liveNode.kubeletVersion, wanted: wantedVersion)
@@ -75,18 +75,19 @@ extension RunStateMachine {
         return hasHeartbeat(liveNode, after: boot.at, otherThan: boot.heartbeat)
     }
 
-    /// True if the node has sent a heartbeat after `moment`. The heartbeat must also be newer than `last`, the
-    /// heartbeat that was known at `moment`. Otherwise a node whose clock is ahead would pass with an old heartbeat.
+    /// True if the node has sent a heartbeat after `moment`. The parameter `last` is the newest heartbeat that was
+    /// known at `moment`, and the node's heartbeat must be newer. Without this second test, an old heartbeat could look
+    /// new if the node's clock is ahead.
     private func hasHeartbeat(_ liveNode: Node, after moment: Instant, otherThan last: Instant?) -> Bool {
         guard let heartbeat = liveNode.heartbeat, last.map({ heartbeat > $0 }) ?? true else { return false }
         return heartbeat + spec.windows.clockOffset > moment
     }
 
-    /// Returns the time from which the node's Ready condition can be trusted after the last playbook step.
+    /// Returns when the run can trust the node's Ready condition again, after the last playbook step.
     ///
     /// A step may have broken the node, while the Node object still says Ready. Waiting for a new status would be slow:
-    /// a healthy kubelet writes its status only every five minutes. Instead, the run waits for `notReadyDelay`, the
-    /// time in which a broken node turns NotReady. A node that is still Ready after that time has renewed its Lease
+    /// a healthy kubelet writes its status only every five minutes. Instead, the run waits for `notReadyDelay`. A
+    /// broken node turns NotReady within that time. So a node that is still Ready afterwards has renewed its Lease
     /// since the step.
     ///
     /// - Returns: nil if the Ready condition is known to be newer than the last step.

@@ -1,12 +1,11 @@
 import ClusterModel
 
 extension WatchedClusterCache {
-    /// Returns how many pods may be evicted under the disruption limit that Evenkeel applies to workloads without a
-    /// PDB.
+    /// Returns how many pods of a workload without a PDB may be evicted under Evenkeel's default disruption limit.
     ///
-    /// Pods that were already unhealthy before the wave could use up this limit, and block the drain forever. So in
-    /// that case one eviction may still be allowed. This exception does not apply while a pod that the run has evicted
-    /// is still missing.
+    /// Some pods may have been unhealthy already before the wave. They could use up the limit, and block the drain
+    /// forever. In that case, one eviction may still be allowed. The workload must then have as many healthy pods as
+    /// when the wave began.
     ///
     /// - Parameters:
     ///   - count: the pod counts of the workload, without the pods that are being evicted.

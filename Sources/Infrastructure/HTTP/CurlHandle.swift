@@ -89,7 +89,7 @@ final class CurlHandle {
         }
     }
 
-    /// Returns the proxy URL in a form that makes a SOCKS proxy resolve host names, as kubectl does. The computer that
+    /// Rewrites the URL of a SOCKS proxy, so that the proxy resolves host names, as with kubectl. The computer that
     /// runs Evenkeel may be unable to resolve these names itself.
     private static func withRemoteDNS(_ proxy: String) -> String {
         proxy.hasPrefix("socks5://") ? "socks5h" + proxy.dropFirst("socks5".count) : proxy
@@ -202,16 +202,17 @@ final class CurlHandle {
         evenkeel_curl_number(curl, CURLINFO_NUM_CONNECTS) > 0 && evenkeel_curl_number(curl, CURLINFO_RESPONSE_CODE) == 0
     }
 
-    /// True if the transfer ended while it was still connecting to or through the proxy, before the request could be
-    /// sent.
+    /// True if the transfer ended before the request could be sent. libcurl was still connecting to the proxy, or
+    /// through the proxy to the server.
     private var isOnlyAtProxy: Bool { evenkeel_curl_length(curl, CURLINFO_PRETRANSFER_TIME_T) == 0 }
 
     /// The error message of libcurl or OpenSSL.
     private var reason: String { String(cString: errorBuffer) }
 
-    /// The reason why the server's certificate was rejected, from OpenSSL's verification result (`x509_vfy.h`). The
-    /// result 0 means that OpenSSL found no error, and 1 is libcurl's initial value. In both cases, the certificate was
-    /// rejected by libcurl's own check of the host name.
+    /// The reason why the server's certificate was rejected, from OpenSSL's verification result (`x509_vfy.h`).
+    ///
+    /// The result 0 means that OpenSSL found no error, and 1 means that no result was set. libcurl also checks the host
+    /// name itself. So both results are treated as a host name mismatch.
     private var verificationError: HTTPError.TLSError {
         switch evenkeel_curl_number(curl, CURLINFO_SSL_VERIFYRESULT) {
         case 0, 1, 62, 64: .hostNameMismatch

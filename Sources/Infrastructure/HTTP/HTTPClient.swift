@@ -53,8 +53,9 @@ package struct HTTPClient: Sendable {
 
     /// True if the server rejects the client certificate, or demands one.
     ///
-    /// The check uses TLS 1.2, where the server rejects a client during the handshake. With TLS 1.3, the rejection
-    /// comes after the request is sent, and is lost if the connection breaks.
+    /// The check uses TLS 1.2, because a server then rejects a client during the handshake. With TLS 1.3, the rejection
+    /// comes only after the request is sent. If the connection breaks at that moment, the client never sees the
+    /// rejection.
     package func isClientCertificateRejected(by url: String, within timeout: Duration) async throws -> Bool {
         do {
             try await transfer(HTTPRequest(.GET, url, timeout: timeout), .handshakeOnly) { try await $0.end() }

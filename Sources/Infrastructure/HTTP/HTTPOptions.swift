@@ -33,7 +33,7 @@ package struct HTTPOptions: Hashable, Sendable {
     package var socket: String?
     /// The timeout for connecting, including the TLS handshake.
     package var connectTimeout: Duration
-    /// The maximum time without any transferred byte, rounded up to seconds. Nil for no limit.
+    /// The request fails if no byte is transferred for this long. The time is rounded up to seconds. Nil for no limit.
     package var idleTimeout: Duration?
     package var followsRedirects: Bool
     /// True if each request uses a new connection and a new DNS lookup, like a new client.

@@ -22,7 +22,7 @@ final class HTTPTransfer: Sendable {
         case tooLarge
     }
 
-    /// The point in the response that the reading task waits for, such as the arrival of the headers.
+    /// What the task that reads the response is waiting for, such as the arrival of the headers.
     private enum AwaitedEvent {
         case head, bytes, end
     }
@@ -45,7 +45,7 @@ final class HTTPTransfer: Sendable {
             }
         }
 
-        /// Removes and returns the waiting task, if the event that the task waits for has happened.
+        /// If the awaited part of the response has arrived, removes and returns the continuation of the waiting task.
         mutating func takeWaiter() -> CheckedContinuation<Void, Never>? {
             guard let waiter, has(waiter.mark) else { return nil }
             self.waiter = nil

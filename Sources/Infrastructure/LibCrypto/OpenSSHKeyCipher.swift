@@ -62,8 +62,8 @@ private enum BcryptKeyDerivation {
                 last = hash(secret, words(sha512(last)))
                 for index in sum.indices { sum[index] ^= last[index] }
             }
-            // Spread this block's bytes over the key, as `bcrypt_pbkdf` requires. The key gets the first byte of every
-            // block, then the second byte of every block, and so on.
+            // Interleave the output blocks to form the key, as `bcrypt_pbkdf` requires. The key gets the first byte of
+            // every block, then the second byte of every block, and so on.
             for (index, byte) in sum.enumerated() where index * blocks + block < key.count {
                 key[index * blocks + block] = byte
             }

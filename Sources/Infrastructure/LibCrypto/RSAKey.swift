@@ -46,7 +46,8 @@ package struct RSAKey: Sendable {
         self.init(key)
     }
 
-    /// The private exponent modulo (prime - 1).
+    /// Computes the private exponent modulo (`prime` - 1). RSA uses this number to sign faster, by the Chinese
+    /// remainder theorem (CRT).
     private static func crtExponent(_ exponent: OpaquePointer?, _ prime: OpaquePointer?) -> OpaquePointer? {
         let (context, result, less) = (BN_CTX_new(), BN_new(), BN_dup(prime))
         defer {

@@ -21,7 +21,7 @@ package struct SigningKey: Sendable, Hashable {
     }
 
     private let algorithm: Algorithm
-    /// The secret bytes. For RSA, the whole key in DER (RFC 8017, appendix A.1.2).
+    /// The bytes of the private key. For RSA, the whole key in DER (RFC 8017, appendix A.1.2).
     private let secret: [UInt8]
 
     /// The hash functions for RSA signatures.

@@ -68,8 +68,8 @@ extension SSHConnection {
 
     /// Connects with libssh2.
     ///
-    /// - Parameter hasNoFallback: true if the `ssh` program is not available as a fallback. The fallback is used if
-    ///   libssh2 does not support the server's key type in `known_hosts`.
+    /// - Parameter hasNoFallback: true if Evenkeel cannot fall back to the `ssh` program. Evenkeel needs this fallback
+    ///   if libssh2 supports none of the server's key types in `known_hosts`.
     private static func dial(
         _ route: SSHConnectionParameters,
         login: LoadedSSHCredentials,

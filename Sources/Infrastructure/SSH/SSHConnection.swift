@@ -17,8 +17,9 @@ package final class SSHConnection: Sendable {
 
     /// Wraps an SSH session. Call this on the event loop of `engine`.
     ///
-    /// - Parameter closed: fulfilled when the connection is completely closed. By default, that is when `engine` has
-    ///   ended. Pass a future if something else must end too, such as an `ssh` process.
+    /// - Parameter closed: a future that completes when the connection is fully closed. By default, the connection
+    ///   counts as closed when `engine` has ended. Pass a future to wait for something else too, such as the end of an
+    ///   `ssh` process.
     init(_ engine: SSHSessionDriver, closed: EventLoopFuture<Void>? = nil) {
         self.endpoint = engine.endpoint
         self.loop = engine.loop
@@ -29,7 +30,7 @@ package final class SSHConnection: Sendable {
         engine.onEnd = { self.isClosed.store(true, ordering: .releasing) }
     }
 
-    /// True until this side learns that the connection is closed.
+    /// True until Evenkeel closes the connection, or notices that the connection is closed.
     package var isOpen: Bool { !isClosed.load(ordering: .acquiring) }
 
     var log: SSHConnectionLogger { SSHConnectionLogger(endpoint: endpoint, node: node.withLock { $0 }) }

@@ -17,7 +17,7 @@ package enum SSHError: Error, Equatable, Sendable {
     case localSetupFailed(SSHEndpoint, reason: String)
     /// A phase of the connection setup timed out.
     case timedOut(SSHEndpoint, SSHConnectionPhase, after: Duration)
-    /// The server accepted the connection and dropped it before its banner, as a busy sshd does.
+    /// The server accepted the connection, but closed it before sending its SSH version banner. A busy sshd does this.
     case noBanner(SSHEndpoint)
     /// libssh2 and the server cannot agree on an algorithm, for example for the key exchange. No `ssh` program is
     /// available as a fallback.
@@ -25,7 +25,7 @@ package enum SSHError: Error, Equatable, Sendable {
     /// The server violated the protocol, or the handshake of the `ssh` program failed.
     case handshakeFailed(SSHEndpoint, reason: String)
 
-    /// The server is not in `known_hosts`, or only with keys of other types.
+    /// The server is not in `known_hosts`, or is listed there only with other key types.
     case hostKeyUnknown(SSHEndpoint, type: String, fingerprint: String, listedTypes: [String], source: String)
     /// The server's key differs from the key in `known_hosts`.
     case hostKeyMismatch(SSHEndpoint, type: String, fingerprint: String, expected: [KnownHosts.ListedKey])
@@ -40,8 +40,8 @@ package enum SSHError: Error, Equatable, Sendable {
     case keyUnusable(path: String, reason: String)
     case keyNeedsPassphrase(path: String)
     case wrongPassphrase(path: String)
-    /// The server accepted no credential. `rsaSignatureTooOld` is true if an RSA key was tried and this libssh2 signs
-    /// only with SHA-1.
+    /// The server accepted no credential. `rsaSignatureTooOld` is true if an RSA key was tried with an old libssh2.
+    /// Such a version signs only with SHA-1, which current servers refuse.
     case authenticationRefused(SSHEndpoint, tried: [String], offered: [String], rsaSignatureTooOld: Bool)
 
     /// The connection broke. A running command may or may not have finished.

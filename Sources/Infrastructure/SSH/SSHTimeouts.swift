@@ -2,7 +2,8 @@
 package struct SSHTimeouts: Sendable, Equatable {
     /// The timeout for the TCP connection.
     package var connect: Duration
-    /// The timeout from the TCP connection to the end of the key exchange. Includes the wait for the server's banner.
+    /// The timeout for the SSH handshake. It starts when the TCP connection is open, and ends with the key exchange.
+    /// Waiting for the server's version banner counts toward this time.
     package var handshake: Duration
     /// The timeout for the login.
     package var authenticate: Duration
@@ -23,7 +24,7 @@ package struct SSHTimeouts: Sendable, Equatable {
     }
 }
 
-/// How to retry when a busy server drops a connection before its banner.
+/// How to retry when a busy server drops a connection before sending its SSH version banner.
 ///
 /// OpenSSH drops connections on purpose when more than `MaxStartups` logins are in progress (sshd_config(5)).
 package struct SSHRetryPolicy: Sendable {

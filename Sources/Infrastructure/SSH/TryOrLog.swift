@@ -23,8 +23,8 @@ func tryOrLog<Value>(_ operation: () async throws -> Value?, file: String = #fil
     }
 }
 
-/// Writes an error that Evenkeel does not show to the user to the debug log. A cancellation is not logged, because it
-/// is not a failure.
+/// Writes an error to the debug log. Use it for errors that are not shown to the user. A cancellation is not logged,
+/// because it is not a failure.
 func logDropped(_ error: any Error, file: String = #fileID, line: UInt = #line) {
     if error is CancellationError { return }
     logger.debug("dropped", error: error, metadata: ["at": "\(file):\(line)"], source: "error")

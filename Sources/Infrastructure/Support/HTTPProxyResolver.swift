@@ -30,8 +30,8 @@ package enum HTTPProxyResolver {
 
     /// True if an entry of `NO_PROXY` matches the server, by the rules of Go (golang.org/x/net, package httpproxy).
     ///
-    /// An entry is `*`, a network, an address, or a domain as `example.com`, `.example.com` or `*.example.com`. The
-    /// last two forms do not match the domain itself. A port may follow an address or a domain.
+    /// An entry is `*`, a network, an address, or a domain. `example.com` matches this domain and its subdomains.
+    /// `.example.com` and `*.example.com` match only the subdomains. A port may follow an address or a domain.
     private static func matches(_ host: String, _ port: Int, _ entry: String) -> Bool {
         if entry == "*" { return true }
         if let range = IPAddressRange(entry) { return range.contains(host) }

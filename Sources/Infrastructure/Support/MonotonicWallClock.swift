@@ -1,8 +1,9 @@
 package import ClusterModel
 import Foundation
 
-/// A clock that reads the system time once, and then adds the time that a monotonic clock has measured since. It keeps
-/// counting while a laptop is suspended. So a change of the system time does not move any deadline.
+/// A clock that is not affected by changes of the system time, so such changes move no deadline. The clock reads the
+/// system time once, and then adds the elapsed time from a monotonic clock. It keeps counting while a laptop is
+/// suspended.
 package struct MonotonicWallClock: WallClock {
     private static let anchor = (wall: Date().timeIntervalSince1970, steady: ContinuousClock.now)
 
@@ -13,7 +14,7 @@ package struct MonotonicWallClock: WallClock {
         return wall + Self.anchor.steady.duration(to: ContinuousClock.now)
     }
 
-    /// How far the system time has been adjusted since it was first read.
+    /// How far the system time has been adjusted since this clock first read it, for example by NTP.
     package static var shift: Duration {
         let wall = Instant(milliseconds: Int64((Date().timeIntervalSince1970 * 1000).rounded()))
         return wall.since(MonotonicWallClock().now)

@@ -4,7 +4,7 @@ import Synchronization
 /// An input file that the user has named. The file may be a pipe, as in `<(sops -d site.enc.yaml)`, so that secrets
 /// need not be stored on disk.
 package enum UserInputFile {
-    /// The maximum size in bytes of an input file that users write by hand. Real files are far smaller than this limit.
+    /// The maximum size in bytes of a hand-written input file. Real files are far smaller than this limit.
     package static let defaultMaxBytes = 64 << 20
     /// The maximum size in bytes of a plan or a history file.
     package static let largeMaxBytes = 4 << 30

@@ -2,8 +2,8 @@ package import Foundation
 
 /// An output file that the user has named.
 package struct UserOutputFile: Sendable {
-    /// The path at which the file is replaced. Symbolic links are resolved, so that a write replaces the link's target
-    /// and keeps the link. Nil for a device or a pipe, which is written to directly.
+    /// The file's path, with symbolic links resolved. So a write replaces the link's target and keeps the link. Nil for
+    /// a device or a pipe, which Evenkeel writes to directly.
     package let resolvedPath: String?
     private let path: String
 

@@ -1,8 +1,8 @@
 import ClusterModel
 import Planning
 
-/// Caches a failed validation of a wave against the live cluster, together with its input. While the cluster is
-/// unchanged, repeating the validation would fail again.
+/// Before a wave starts, Evenkeel validates it against the live cluster. This type caches a failed validation, together
+/// with its input. While the cluster is unchanged, the validation would fail again, so it is not repeated.
 struct CachedWaveValidationFailure: Sendable {
     struct ValidationInput: Equatable, Sendable {
         var wave: Wave
@@ -17,8 +17,8 @@ struct CachedWaveValidationFailure: Sendable {
     var fix: String?
     var at: Instant
 
-    /// How long the cached result is valid. The result can change even if the cluster does not, because waivers
-    /// (accepted findings) and `evenkeel.io/hold` annotations expire.
+    /// How long a failed validation of a wave stays cached. The result can change even if the cluster does not. The
+    /// reason is that `evenkeel.io/hold` annotations expire, and so does the user's acceptance of a finding.
     private static let validity: Duration = .seconds(60)
 
     func isValid(_ other: ValidationInput, at now: Instant) -> Bool { now < at + Self.validity && input == other }

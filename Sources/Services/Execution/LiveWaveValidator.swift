@@ -3,11 +3,11 @@ package import Planning
 import Rollout
 package import Support
 
-/// Validates against the live cluster that a wave is safe to start. The planner finds a node for each pod to evict, and
-/// the verifier checks the result.
+/// Validates against the live cluster that a wave is safe to start. The planner finds a target node for each pod to
+/// evict. Then `PlanVerifier` checks the result against the safety rules.
 ///
-/// The plan cannot control where the scheduler puts pods, so a wave may no longer be possible as planned. In that case,
-/// all remaining waves are planned again.
+/// The scheduler may have put pods on other nodes than the plan expected. A wave may then no longer be possible as
+/// planned. In that case, all remaining waves are planned again.
 package struct LiveWaveValidator: WaveValidator {
     private let policy: MaintenancePolicy
     private let planRequest: PlanRequest
@@ -20,10 +20,10 @@ package struct LiveWaveValidator: WaveValidator {
     ///
     /// - Parameters:
     ///   - run: the ID of the run. Nodes that this run has cordoned do not block a wave.
-    ///   - time: the clock that decides whether a waiver (a finding that the user has accepted) has expired.
+    ///   - time: the clock for checking expiry dates. The user's acceptance of a finding has such a date.
     ///   - drainLimit: the timeout for all pods to leave a node.
-    ///   - drainAhead: how many extra nodes may be drained in advance while the maximum number of nodes is in
-    ///     maintenance; nil for none.
+    ///   - drainAhead: how many extra nodes may be drained in advance, beyond the limit on nodes in maintenance. Nil
+    ///     for none.
     package init(
         policy: MaintenancePolicy,
         planRequest: PlanRequest,
@@ -37,8 +37,9 @@ package struct LiveWaveValidator: WaveValidator {
         self.run = run
         self.time = time
         self.drainAhead = drainAhead
-        // The planner rejects pods that cannot terminate within the drain timeout. Give the planner at least the
-        // default timeout here. A shorter configured timeout was already checked when the plan was made.
+        // The planner refuses to drain a node if one of its pods needs longer to terminate than the drain timeout. The
+        // configured timeout was already checked in this way when the plan was made. So if the configured timeout is
+        // shorter than the default, use the default here.
         var estimates = WaveDurationEstimates()
         estimates.drainTimeout = max(estimates.drainTimeout, drainLimit / .seconds(1))
         self.estimates = estimates
@@ -113,8 +114,8 @@ package struct LiveWaveValidator: WaveValidator {
             let obstacle = rest.obstacle(to: wave)
             return .blocked(reason: obstacle?.message ?? "its pods stand elsewhere than planned", fix: obstacle?.fix)
         }
-        // Verify the first wave of the new plan. That wave may have the same nodes as the original wave, with other
-        // target nodes for its pods. In that case the original waves are kept.
+        // Verify the first wave of the new plan. It may have the same nodes as the wave that failed validation, and
+        // only move their pods to other target nodes. In that case the run keeps its original waves.
         if let violation = input.violations(on: first, by: verifier(of: cluster)).first {
             return .blocked(reason: "\(violation)")
         }
@@ -124,11 +125,11 @@ package struct LiveWaveValidator: WaveValidator {
         return .replaced(reason: "wave \(wave.number) no longer fits where its pods stand now", by: waves)
     }
 
-    /// Puts the nodes that cannot be planned now into one extra wave at the end. In an upgrade, these nodes go straight
-    /// to the target version.
+    /// Creates one extra wave at the end, for the nodes that cannot be planned now. In an upgrade, these nodes skip the
+    /// intermediate versions.
     ///
-    /// Upgrading these nodes late cannot violate the version skew policy. Before each control plane upgrade, Evenkeel
-    /// checks that no kubelet would fall too far behind. That check includes these nodes.
+    /// The late upgrade of these nodes cannot violate the version skew policy. Before each control plane upgrade,
+    /// Evenkeel checks that no kubelet would fall too far behind. That check includes these nodes.
     private func lastWave(of remaining: [String], _ late: Set<String>) -> [PlannedWave] {
         if late.isEmpty { return [] }
         var late = late
@@ -142,12 +143,11 @@ package struct LiveWaveValidator: WaveValidator {
         PlanVerifier(cluster: cluster, policy: policy(), request: planRequest, run: run)
     }
 
-    /// Returns the nodes of later waves whose maintenance can safely start now, while other nodes are still in
-    /// maintenance.
+    /// Returns nodes of later waves that can safely be drained now, while other nodes are still in maintenance.
     ///
-    /// First checks that the policy and the PDBs allow draining a candidate node in addition to the nodes that are
-    /// already cordoned. Then checks that the other nodes have room for the candidate's pods, and for the pods of the
-    /// nodes that are draining.
+    /// Each candidate node must pass two checks. First, the policy and the PDBs must allow its drain, in addition to
+    /// the already cordoned nodes. Second, the cluster must have room for its pods, in addition to the pods from drains
+    /// in progress.
     package func earlyStarts(for request: EarlyStartInput, in cluster: Cluster) -> [EarlyStart] {
         let now = time.now
         var rules = policy()
@@ -162,9 +162,9 @@ package struct LiveWaveValidator: WaveValidator {
         while refusals < Self.maxRefusals,
             let (nodes, relevant, verifier) = admissible(from: &queue, request, by: rules, in: cluster, at: now)
         {
-            // Check only capacity here. So remove the PDBs, and the disruption limit that Evenkeel applies to workloads
-            // without a PDB (`defaultBudget`). These limits were checked above. A second check would wrongly fail,
-            // because the drains in progress have already used up the allowed disruptions.
+            // The disruption limits were checked above, so check only capacity here. Remove the PDBs, and also
+            // `defaultBudget`, which is Evenkeel's limit for workloads without a PDB. The drains in progress have
+            // already used up the allowed disruptions. So a second check of these limits would wrongly fail.
             var unbound = rules
             unbound.defaultBudget = nil
             let (baseCluster, checker) = (relevant.withoutBudgets, verifier.withoutBudgets)
@@ -180,8 +180,8 @@ package struct LiveWaveValidator: WaveValidator {
     /// Finds a batch of nodes that can be drained together. Tries all nodes, then the first half of them, and so on.
     /// Skips a node that cannot even be drained alone.
     ///
-    /// - Parameter waiting: checks a batch, and returns nil if the batch cannot be drained. Otherwise returns the pods
-    ///   that would stay Pending until their own node is back.
+    /// - Parameter waiting: a function that checks a batch. It returns nil if the batch cannot be drained. Otherwise it
+    ///   returns the pods that fit on no other node. These pods would stay Pending until their own node is back.
     private static func largestSafeBatch(
         of nodes: [String],
         waiting: (ArraySlice<String>) -> Set<PodID>?
@@ -202,9 +202,10 @@ package struct LiveWaveValidator: WaveValidator {
         return []
     }
 
-    /// Checks whether the candidate nodes can be drained together with the nodes that are already draining. If they
-    /// can, returns the pods that would stay Pending until their own node is back. Returns nil if the cluster has too
-    /// little capacity.
+    /// Checks whether the nodes in `batch` can be drained in addition to the drains in progress.
+    ///
+    /// - Returns: nil if the cluster has too little capacity. Otherwise the pods that would stay Pending until their
+    ///   own node is back.
     private func waiting(
         with batch: some Collection<String>,
         _ request: EarlyStartInput,
@@ -239,11 +240,11 @@ package struct LiveWaveValidator: WaveValidator {
         return fresh.waiting
     }
 
-    /// True if draining these nodes now would cause an avoidable outage of a workload. An outage means that all healthy
-    /// pods of the workload are evicted, and stay Pending until their own nodes are back.
+    /// True if draining these nodes now would cause an avoidable outage of a workload. In such an outage, all healthy
+    /// pods of the workload are evicted and stay Pending.
     ///
-    /// The outage is avoidable if a later drain could move the pods to nodes that are still cordoned now. In that case
-    /// the run waits, because a faster run is not worth an outage.
+    /// Other nodes are cordoned now, and may have room for these pods after their maintenance. If so, a later drain
+    /// avoids the outage. The run then waits, because availability matters more than speed.
     private func isNeedlessOutage(
         _ waiting: Set<PodID>,
         _ request: EarlyStartInput,
@@ -267,14 +268,15 @@ package struct LiveWaveValidator: WaveValidator {
         }
     }
 
-    /// Returns the first candidate nodes that may be drained now, if capacity is ignored. The result stays within the
-    /// limit on unavailable nodes. Nil if no candidate may be drained.
+    /// Returns the first candidate nodes that the safety rules allow to drain now. Checks the limit on unavailable
+    /// nodes, but not whether the evicted pods fit elsewhere. Nil if no candidate may be drained.
     ///
     /// Candidates are checked in small batches: the first ones usually pass, and each extra node makes the check
     /// slower.
     ///
     /// - Parameter queue: the candidate nodes. On return, it holds the candidates that are left for the next call.
-    /// - Returns: the nodes, the part of the cluster that matters for their drain, and the verifier that checked them.
+    /// - Returns: the chosen nodes, the part of the cluster that is relevant for their drain, and the verifier for that
+    ///   part.
     private func admissible(
         from queue: inout ArraySlice<String>,
         _ request: EarlyStartInput,
@@ -313,8 +315,8 @@ package struct LiveWaveValidator: WaveValidator {
     /// The planner's effort level for a quick search. Waves are validated often during a run, so each validation must
     /// be fast.
     private static let quickEffort = 0
-    /// Limits the search for nodes whose maintenance can start before their planned wave. The search ends after this
-    /// many candidate nodes were rejected.
+    /// Evenkeel searches for nodes whose maintenance can start before their planned wave. The search ends when this
+    /// many candidate nodes have failed the checks.
     private static let maxRefusals = 4
 
     /// Returns the candidate nodes whose maintenance may start before their planned wave. If some candidates are
@@ -328,8 +330,8 @@ package struct LiveWaveValidator: WaveValidator {
     ///
     /// - Parameters:
     ///   - version: the target version of the wave, in an upgrade through several versions.
-    ///   - hasRounds: true if the nodes already form one planned wave. The wave's pods may then be evicted in as many
-    ///     successive batches (rounds) as their PDBs require.
+    ///   - hasRounds: true if the nodes already form one planned wave. PDBs may force the wave to evict its pods in
+    ///     several batches, called rounds. If true, the planner accepts any number of rounds.
     private func plan(
         for nodes: [String],
         to version: Version?,
@@ -357,8 +359,8 @@ package struct LiveWaveValidator: WaveValidator {
         return planner.plan()
     }
 
-    /// Returns the maintenance policy for planning. Unless `withCanary` is true, the copy has no canary setting. That
-    /// setting makes a run maintain a few worker nodes first, and observe them before it continues.
+    /// Returns the maintenance policy for planning. The policy may have a canary setting: a few worker nodes are
+    /// maintained first, as a test. This setting is removed unless `withCanary` is true.
     private func policy(withCanary: Bool = false) -> MaintenancePolicy {
         var policy = policy
         if !withCanary { policy.canary = nil }
@@ -371,7 +373,7 @@ private struct WaveValidationInput {
     let wave: Wave
     /// All nodes that still need maintenance, including those of the wave.
     let remaining: [String]
-    /// The remaining nodes without those of the wave.
+    /// The nodes that will still need maintenance after this wave.
     let later: Set<String>
     let settled: Set<String>
     let now: Instant
@@ -381,8 +383,8 @@ private struct WaveValidationInput {
         later = Set(remaining).subtracting(wave.nodes)
     }
 
-    /// Verifies `fresh`, a version of this wave that was just planned on the live cluster. Returns the safety rules
-    /// that its nodes and pod moves violate.
+    /// Verifies the wave `fresh` against the safety rules, and returns the violations. `fresh` is normally this wave,
+    /// planned again on the live cluster.
     func violations(on fresh: Wave, by verifier: PlanVerifier, hasPlacement: Bool = true) -> [PlanViolation] {
         verifier.liveViolations(
             of: fresh.nodes,
@@ -398,7 +400,8 @@ private struct WaveValidationInput {
 }
 
 extension Wave {
-    /// The pods that stay Pending until their own node is back.
+    /// The evicted pods for which the plan has no other node. They stay Pending until their own node is back in
+    /// service.
     fileprivate var waiting: Set<PodID> { Set(moves.filter { $0.to == $0.from }.map(\.pod)) }
 }
 
@@ -413,9 +416,9 @@ extension Plan {
         .externalCordon, .externalMaintenance, .nodeNotReady, .slowShutdown, .evictionForbidden,
     ]
 
-    /// Returns the finding that best explains why the wave is blocked. Findings on the wave's own nodes are preferred.
-    /// Among those findings, an external cause such as a NotReady node comes first, because the other findings result
-    /// from that cause.
+    /// Returns the finding that best explains why the wave is blocked. A finding about one of the wave's own nodes is
+    /// preferred. Among these, a cause outside the run's control comes first, such as a NotReady node. The other
+    /// findings are only consequences of such a cause.
     fileprivate func obstacle(to wave: Wave) -> Finding? {
         let own = obstacles.filter { $0.node.map(wave.nodes.contains) == true }
         return own.first { Self.externalRules.contains($0.rule) } ?? own.first ?? obstacles.first

@@ -29,12 +29,13 @@ package struct MessageOutbox<Message: Sendable>: Sendable {
         try await Self.during([self], time: time, limit: .seconds(15), waitForStop: nil, body)
     }
 
-    /// Delivers the messages of all outboxes in parallel while `body` runs, and the remaining ones afterwards.
+    /// Delivers the messages of all outboxes in parallel while `body` runs. After `body` has ended, delivers the
+    /// remaining messages.
     ///
     /// - Parameters:
-    ///   - limit: the timeout for the delivery after `body`.
-    ///   - waitForStop: called after `body`, and returns when the user no longer wants to wait. Nil to wait until the
-    ///     timeout.
+    ///   - limit: how long the delivery may continue after `body` has ended.
+    ///   - waitForStop: lets the user end the delivery sooner. This closure is called after `body`, and the delivery
+    ///     stops when the closure returns. If nil, only `limit` applies.
     package static func during<Value: Sendable>(
         _ boxes: [MessageOutbox],
         time: any WallClock,

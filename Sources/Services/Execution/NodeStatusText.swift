@@ -1,7 +1,7 @@
 import Planning
 package import Rollout
 
-/// Describes the state of a node, and what happens next, in one line.
+/// Describes, in one line, the state of a node in a run and the node's next action.
 package struct NodeStatusText {
     let stateMachine: RunStateMachine
     /// The reason why the run has stopped, is stopping, or is waiting. Nil if the run continues as planned.

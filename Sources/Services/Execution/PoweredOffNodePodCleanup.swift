@@ -29,8 +29,8 @@ package struct PoweredOffNodePodCleanup: Sendable {
             await tryOrLog { try await control.unmarkOutOfService(node, owner: owner) }
             throw error
         }
-        // Remove the out-of-service taint again. If the machine comes back, the taint would keep pods away from it
-        // forever.
+        // The machine may be powered on again later. Remove the out-of-service taint, because it would keep pods away
+        // from the node forever.
         try await control.unmarkOutOfService(node, owner: owner)
         return isEmpty ? pods : nil
     }

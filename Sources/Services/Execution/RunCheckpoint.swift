@@ -11,7 +11,8 @@ package struct RunCheckpoint: Sendable {
     /// A maintained node is `NAME,OUT,BACK,STEPS`: when it left service, when it returned, and how many steps it
     /// completed. A skipped node is `NAME,-,CODE,REASON`. Older Evenkeel releases wrote `-` for the code.
     private(set) var finishedWaves: [[String]] = []
-    /// The events since the last finished wave, and earlier events of nodes that are neither finished nor skipped.
+    /// The events since the last finished wave. Also has the earlier events of each node that is not yet finished or
+    /// skipped.
     private(set) var recentEvents: [RecordedEvent] = []
 
     package init() {}
@@ -43,13 +44,13 @@ package struct RunCheckpoint: Sendable {
         finishedWaves.append(["\(end.milliseconds)"] + ends.map { "\($0.0),\($0.1)" })
         let settled = Set(ends.map(\.0))
         // Drop the events of finished nodes, except `probeUnavailable`. That event means that Evenkeel could not start
-        // a test pod to check the node. The run needs the event, because it must keep watching such a node after its
-        // wave.
+        // a test pod to check the node. The run must keep watching such a node after the node's wave has ended, so the
+        // event is still needed.
         recentEvents.removeAll { entry in
             !entry.event.isProbeUnavailable && entry.event.node.map(settled.contains) == true
         }
-        // Keep `resumed` events only if the checkpoint still has `nodeFailed` events. Resuming a run retries its failed
-        // nodes, so the `resumed` event is needed to restore the state of those nodes.
+        // Resuming a run retries its failed nodes. So a `resumed` event is needed to restore the state of a failed
+        // node. Keep `resumed` events only if the checkpoint still has `nodeFailed` events.
         let hasFailures = recentEvents.contains { if case .nodeFailed = $0.event { true } else { false } }
         recentEvents = recentEvents.filter { entry in
             if case .resumed = entry.event { return hasFailures }
@@ -145,7 +146,7 @@ extension SharedRunState {
 }
 
 extension RecordedEvent {
-    /// A copy of the event without its long texts. They are only shown to users, and are not needed to continue the
+    /// A copy of the event without its long texts. These texts are only for display, and are not needed to continue the
     /// run.
     fileprivate var compacted: RecordedEvent {
         if case .probeUnavailable(let node, _) = event {
@@ -174,9 +175,9 @@ extension RunEvent {
         }
     }
 
-    /// True if this event makes details of earlier events of the same kind obsolete, so that the checkpoint can drop
-    /// those details. For example, a new `waveAdmitted` event makes the healthy pod counts of the previous wave
-    /// obsolete.
+    /// True if this event replaces some details of earlier events of the same kind. The checkpoint can then drop those
+    /// details. For example, each `waveAdmitted` event has new counts of healthy pods, so the counts of the previous
+    /// wave are no longer needed.
     fileprivate var supersedesEarlier: Bool {
         switch self {
         case .sessionStarted, .waveAdmitted: true
@@ -184,8 +185,8 @@ extension RunEvent {
         }
     }
 
-    /// Drops the details of this event that `later`, a newer event of the same kind, makes obsolete. An example is the
-    /// healthy pod counts from the start of an earlier wave.
+    /// Drops the details of this event that are no longer needed after the newer event `later`. For example, when a new
+    /// wave starts, the previous wave's counts of healthy pods are dropped.
     fileprivate mutating func dropDetails(supersededBy later: RunEvent) {
         switch (self, later) {
         case (.sessionStarted(var session), .sessionStarted):

@@ -15,21 +15,21 @@ package struct RunSetup: Sendable {
     package var session: RunSession?
     /// True to abort the run instead of continuing it.
     package var abortsRun: Bool
-    /// The name under which this process holds the Lease. The name is unique to this computer and its journal. Defaults
-    /// to the run's ID.
+    /// The holder name that this process writes into the Lease. The name is unique to this computer and its journal.
+    /// Defaults to the run's ID.
     package var holder: String
-    /// The run's record in the form that is stored in the cluster. To save space, the plan in this record omits the
-    /// parts that can be computed again.
+    /// The run's metadata and plan, as they are stored in the cluster. To save space, the stored plan omits the parts
+    /// that can be computed again.
     package var storedRun: RunMetadata
     package var gates: [HealthGateSettings]
     /// True if this process continues a run that another computer was executing.
     package var takesOver: Bool
     /// The nodes that Evenkeel cannot reach or use now, each with the reason. The run skips these nodes.
     package var unreachableNodes: [String: String]
-    /// The node whose machine this process has found to be powered off, with a description of the evidence.
+    /// A node that this process has found to be powered off. `proof` describes how the process has found that out.
     package var poweredOffNode: (node: String, proof: String)?
-    /// True if a user can see the run's progress. The run then checks every few seconds what each node is waiting for,
-    /// in order to show it. False in a simulation.
+    /// True if a user can see the run's progress. The run then finds out every few seconds why each node is waiting,
+    /// and shows the reasons. False in a simulation.
     package var isWatched: Bool
 
     package init(
@@ -103,8 +103,8 @@ package struct NodePlaybookSteps: Sendable {
     /// True if the playbook runs anything on the node.
     package var hasWork: Bool { hasPreparation || !steps.isEmpty }
 
-    /// Returns the environment variables for scripts. In an upgrade through several versions, each wave has its own
-    /// target version, which replaces the plan's target version.
+    /// Returns the environment variables for playbook scripts. In an upgrade through several versions, each wave has
+    /// its own target version. The variables then contain the wave's target version instead of the plan's.
     package func variables(towards version: Version?, from present: Version?) -> [String: String] {
         guard let version else { return variables }
         var own = [ScriptEnvironmentVariables.targetVersionName: "\(version)"]
@@ -113,13 +113,14 @@ package struct NodePlaybookSteps: Sendable {
     }
 }
 
-/// An error that makes the Evenkeel process leave a run at once, without the normal steps of a halt.
+/// An error that makes the Evenkeel process stop executing a run at once. The process skips the steps of a normal halt.
 package enum FatalRunError: Error, Hashable, Sendable {
     /// Another run holds the Lease.
     case leaseHeld(by: String, renewed: Instant?)
     /// Another computer has taken this run over and continued it.
     case takenOver(by: String, at: Instant?)
-    /// The local journal is incomplete: the run state that is stored in the cluster has events that the journal lacks.
+    /// The local journal is incomplete. The copy of the run's state in the cluster has events that are missing in the
+    /// journal.
     case journalTruncated(keptAt: Instant)
     /// The run state that is stored in the cluster cannot be read. A newer Evenkeel release may have continued this run
     /// and written that state.

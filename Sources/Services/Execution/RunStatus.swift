@@ -14,9 +14,9 @@ package struct RunStatus: Hashable, Sendable, Codable {
     /// The status of each node of the current wave that has not yet recovered from its maintenance. In the wave's
     /// order.
     package var nodes: [NodeRunStatus]
-    /// What the whole run is waiting for. Nil while the run's nodes make progress.
+    /// The reason why the whole run is waiting. Nil while the run's nodes make progress.
     package var wait: WaitDescription?
-    /// The progress when the current process started or resumed the run.
+    /// The run's progress at the moment when the current Evenkeel process started or resumed the run.
     package var start: SessionStart?
 
     package struct SessionStart: Hashable, Sendable, Codable {
@@ -62,8 +62,8 @@ package struct NodeRunStatus: Hashable, Sendable, Codable {
     package var podsLeft: Int?
     /// The time when the node's current phase began. Nil if the node's maintenance has not started.
     package var since: Instant?
-    /// What the node is waiting for before its next phase. Nil if the node is not waiting, or if that was not checked
-    /// yet.
+    /// The reason why the node cannot begin its next phase yet. Nil if the node is not waiting, or if Evenkeel has not
+    /// checked the node yet.
     package var wait: WaitDescription?
     /// The playbook step that is executing on the node now.
     package var runningStep: RunningStepStatus?

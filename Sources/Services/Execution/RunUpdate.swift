@@ -6,7 +6,7 @@ package import Rollout
 package enum RunUpdate: Sendable {
     /// An event that has happened and is in the journal.
     case event(RunEvent, at: Instant)
-    /// The run is waiting, for this reason. Sent when the waiting begins, and then every minute.
+    /// The run is waiting, and the associated value says why. Sent when the waiting begins, and then every minute.
     case waiting(RunWaitReason, at: Instant)
     /// A pod of the workload is being evicted from the node.
     case leaving(PodID, of: WorkloadID, from: String, at: Instant)
@@ -20,25 +20,27 @@ package enum RunUpdate: Sendable {
 
 /// The reason why a run or one of its nodes is waiting.
 package enum RunWaitReason: Hashable, Sendable {
-    /// The next wave cannot start, because a check against the live cluster does not show that the wave is safe. The
-    /// run stops waiting at `until`. `fix` is advice for the user on how to remove the cause.
+    /// The next wave cannot start, because Evenkeel cannot confirm on the live cluster that the wave is safe. `until`
+    /// is the deadline for the waiting. `fix` is advice for the user on how to remove the cause.
     case unproven(wave: Int, reason: String, until: Instant?, fix: String? = nil)
-    /// A gate (a configured health check) is failing. If the check still fails at `until`, the run halts.
+    /// A gate (a configured health check) is failing. `until` is the deadline: if the check has not passed by then, the
+    /// run halts.
     case gate(name: String, reason: String, until: Instant)
     /// The run has lost its watch on the cluster's API, so it cannot see the cluster's state.
     case unreadable(reason: String)
-    /// The next wave cannot start before a certain time. Either no maintenance window is open, or the run is still
-    /// observing the first (canary) nodes that it has maintained.
+    /// The next wave cannot start before a certain time. Either no maintenance window is open, or an observation period
+    /// has not ended. Such a period follows the maintenance of the first few (canary) nodes.
     case window(reason: String)
     /// This run's maintenance window has opened, but another run holds the Lease. This run waits until the Lease is
     /// free.
     case leaseHeld(by: String)
     /// The next playbook step on a cordoned node is not safe to run now.
     case step(node: String, reason: String)
-    /// The node cannot begin its next phase yet. If the node is still waiting at `until`, its maintenance fails.
+    /// The node cannot begin its next phase yet. `until` is the deadline: if the node is still waiting then, its
+    /// maintenance fails.
     case node(String, reason: String, until: Instant?)
-    /// The whole run is waiting, either between two waves or until the playbook's preparation steps have finished on
-    /// the nodes. If the run is still waiting at `until`, the run halts.
+    /// The whole run is waiting: either between two waves, or for the playbook's preparation steps on the nodes.
+    /// `until` is the deadline: if the run is still waiting then, the run halts.
     case run(reason: String, until: Instant?)
 
     /// The reason for the wait, in one line.
@@ -78,8 +80,8 @@ package enum RunWaitReason: Hashable, Sendable {
         }
     }
 
-    /// True if the run remembers this reason for waiting, and repeats its message until the reason is explicitly
-    /// cleared. False for reasons that the run does not need to remember, because it determines them again at each
+    /// True if the run remembers this reason for waiting. The run then repeats the message about it until the reason is
+    /// explicitly cleared. The other reasons need not be remembered, because the run determines them again at each
     /// check.
     fileprivate var isPersistent: Bool {
         switch self {
@@ -92,11 +94,11 @@ package enum RunWaitReason: Hashable, Sendable {
 /// Limits how often Evenkeel repeats a "waiting for …" message about a run or a node.
 struct WaitMessageThrottle {
     static let interval: Duration = .seconds(60)
-    /// The minimum time between two "waiting for …" messages, even if the reason has changed. Without this limit there
-    /// would be too many messages, because a reason can contain numbers that change all the time.
+    /// The minimum time between two "waiting for …" messages, even if the reason has changed. A reason can contain
+    /// numbers that change all the time. Without this limit, each change would print a new message.
     static let changeInterval: Duration = .seconds(10)
-    /// The time between two messages that a single node is still waiting. This is longer than the interval for messages
-    /// about the whole run, because many nodes can wait at once.
+    /// The interval for repeating a "waiting for …" message about a single node. Many nodes can wait at once, so this
+    /// interval is longer than the one for the whole run.
     static let nodeInterval: Duration = .seconds(300)
 
     /// The reasons why the whole run is waiting now, indexed by `RunWaitReason.key`.

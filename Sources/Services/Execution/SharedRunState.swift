@@ -8,21 +8,23 @@ import Support
 /// The copy of a run's state that is stored in the cluster. With this copy, Evenkeel on another computer can continue
 /// the run.
 package struct SharedRunState: Hashable, Sendable, Codable {
-    /// The record of the run. The plan in this record omits the predicted pod placements and the findings, because both
+    /// The run's metadata and plan. The stored plan omits the predicted pod placements and the findings, because both
     /// can be computed again.
     package var run: RunMetadata
-    /// The Lease holder name of the computer that wrote this state to the cluster.
+    /// Identifies the computer that wrote this state to the cluster. The value is that computer's holder name in the
+    /// Lease.
     package var holder: String
-    /// The user who executes the run on the computer that `holder` names, as `USER@HOST`.
+    /// The user who executes the run, as `USER@HOST`. The property `holder` identifies the user's computer.
     package var user: String
     package var savedAt: Instant
     /// An ID that changes each time another computer takes the run over. The ID comes from the journal of the computer
     /// that wrote this state.
     package var ownershipID: String?
     /// The IDs of earlier runs that have ended. The journal on another computer may still show such a run as
-    /// unfinished. This list keeps that computer from resuming the run.
+    /// unfinished. That computer sees in this list that it must not resume the run.
     package var ended: [String]?
-    /// The run's current waves. They differ from the plan's waves if the run has planned again.
+    /// The run's current waves. They differ from the plan's waves if Evenkeel has planned the remaining nodes again
+    /// during the run.
     var waves: [PlannedWave]?
     /// True if the waves differ from those of the plan.
     var isReplanned: Bool?
@@ -31,11 +33,11 @@ package struct SharedRunState: Hashable, Sendable, Codable {
     /// The number of healthy pods of each workload at the start of the current wave. Each entry has the form `KIND
     /// NAMESPACE NAME HEALTHY WAITING`.
     ///
-    /// A canary wave (a first, small wave) is followed by an observation period. During that period, the numbers are
-    /// still those from the start of the canary wave.
+    /// A run may begin with a small canary wave, followed by an observation period. During that period, this property
+    /// keeps the numbers from the start of the canary wave.
     var baseline: [String]?
-    /// The events since the last finished wave. When the state is encoded, the healthy pod counts are taken out of
-    /// these events, and stored in `baseline` instead.
+    /// The run's events since the last finished wave. Some events contain the number of healthy pods of each workload.
+    /// Encoding moves these numbers from the events to the property `baseline`.
     var events: [RecordedEvent]
 
     package init(run: RunMetadata, holder: String, user: String, savedAt: Instant) {
@@ -65,15 +67,15 @@ package struct SharedRunState: Hashable, Sendable, Codable {
         return holder.dropLast(8) + bytes.joined()
     }
 
-    /// True if this journal is the one with which the run was last executed. The check works even if the journal's
-    /// folder has moved or the host was renamed.
+    /// True if the run was last executed with this journal, and not with the journal of another computer. The check
+    /// works even if the journal's folder has moved or the host was renamed.
     ///
     /// - Throws: `FatalRunError.journalTruncated` if the journal lacks the last event that is stored in the cluster.
     ///   This can happen if the folder was copied, and the run was continued from the copy.
     package func isLatest(in journal: any RunJournal) async throws -> Bool {
         guard let ownershipID, try await journal.ownershipID(of: run.id) == ownershipID else { return false }
-        // Every event in the cluster was first written to the journal, with the same timestamp. So a complete journal
-        // has an event at `savedAt`.
+        // Evenkeel writes each event first to the journal, and then to the cluster, with the same timestamp. `savedAt`
+        // is the time of the last event in the cluster. So a complete journal has an event with this time.
         guard try await journal.events(of: run.id).contains(where: { $0.at == savedAt }) else {
             throw FatalRunError.journalTruncated(keptAt: savedAt)
         }
@@ -87,17 +89,17 @@ package struct SharedRunState: Hashable, Sendable, Codable {
         Array(((ended ?? []) + (isOver ? [run.id] : [])).suffix(Self.maxEndedRuns))
     }
 
-    /// Returns a copy with the current waves of the run.
+    /// Returns a copy of this state with the current waves of the run.
     ///
-    /// - Parameter planned: the waves with which the run began.
+    /// - Parameter planned: the run's original waves.
     package func withWaves(of stateMachine: RunStateMachine, planned: [Wave]) -> SharedRunState {
         var copy = self
         let waves = stateMachine.spec.waves.map(PlannedWave.init)
         copy.waves = waves
         copy.isReplanned = waves != planned.map(PlannedWave.init)
-        // The canary wave (a first, small wave) has finished, and its observation period (`soakEnd`) has begun. Keep
-        // the healthy pod counts from the start of that wave. During the observation period, the workloads are compared
-        // with these counts.
+        // `soakEnd` is set during the observation period that follows the canary wave (a first, small wave). In this
+        // period, Evenkeel compares each workload's healthy pods with the number from the start of the canary wave. So
+        // store those numbers.
         if stateMachine.soakEnd != nil {
             copy.baseline = stateMachine.baseline.sorted { $0.key < $1.key }
                 .map { WorkloadHealth(workload: $0.key, healthy: $0.value).compactText }
@@ -137,11 +139,13 @@ package struct SharedRunState: Hashable, Sendable, Codable {
     private var allNodes: [String] { Set((waves ?? []).flatMap(\.nodes)).sorted() }
 
     /// True if the event must be stored in the cluster, because another computer needs the event to take the run over.
-    /// Such an event records work that the other computer must not repeat, or must undo.
+    /// Such an event records work that is already done. The other computer must either undo that work, or avoid
+    /// repeating it.
     static func mustStore(_ event: RunEvent) -> Bool {
         switch event {
-        // These events need not be stored in the cluster: a computer that takes the run over can safely repeat this
-        // work. For example, a node's preparation steps first check whether they are already done.
+        // These events need not be stored in the cluster. If another computer takes the run over, it can safely repeat
+        // the actions that these events record. For example, a node's preparation steps first check whether they are
+        // already done.
         case .evictionAdmitted, .evictionRefused, .deletionAdmitted, .podGone, .nodeStartsPaused, .prepared: false
         // These events need not be stored in the cluster. A computer that takes the run over reads node readiness from
         // the cluster, and starts its own test pod on the node.
@@ -163,7 +167,7 @@ package struct SharedRunState: Hashable, Sendable, Codable {
 }
 
 extension RunEvent {
-    /// True if the process does nothing more after it records this event.
+    /// True if this is the last event of an Evenkeel process: the process does nothing more for the run afterwards.
     fileprivate var endsProcess: Bool {
         switch self {
         case .finished, .halted, .aborted: true
@@ -222,8 +226,8 @@ actor SharedRunStateWriter {
     private var wanted = 0
     private var saved = 0
     private var isSaving = false
-    /// The encoded states that this process has sent since its last confirmed write. These writes were not confirmed,
-    /// but the API server may still have stored any of them.
+    /// The run states, as text, that this process has sent to the API server since the last confirmed write. The server
+    /// has not confirmed these writes, but may still have stored any of them.
     private var unconfirmedTexts: Set<String> = []
     private var waiters: [CheckedContinuation<Void, Never>] = []
     /// The earliest time for the next write. Nil while writes succeed.
@@ -231,7 +235,8 @@ actor SharedRunStateWriter {
 
     /// The delay between two attempts to write the run's state to the cluster, after a write has failed.
     private static let retryDelay: Duration = .seconds(60)
-    /// The timeout for each request after a write of the run's state has failed, until a write succeeds again.
+    /// A short request timeout for use after a write of the run's state has failed. The timeout applies until a write
+    /// succeeds again.
     private static let requestTimeout: Duration = .seconds(5)
 
     init(_ store: any RunStateStore, time: any WallClock, version: String?) {
@@ -261,8 +266,8 @@ actor SharedRunStateWriter {
             for waiter in waiters { waiter.resume() }
             waiters = []
         }
-        // Skip the write while the retry delay after a failed write has not passed. The exception is the last event of
-        // this process: always try to write it, because no later write will follow.
+        // After a failed write, skip further writes until the retry delay has passed. But always try to write the last
+        // event of this process, because no later write will follow.
         if let nextTry, time.now < nextTry, !event.endsProcess {
             return try await requireNoOtherWriter()
         }
@@ -318,17 +323,17 @@ actor SharedRunStateWriter {
         }
     }
 
-    /// The maximum number of attempts to write the run's state. A write can conflict with an earlier write of this
-    /// process that the server has applied late. If all attempts conflict, the state is written again after a later
-    /// event.
+    /// The maximum number of attempts to write the run's state. The API server may apply an earlier write of this
+    /// process late. The current write then fails with a conflict. If all attempts fail in this way, the state is
+    /// written again after a later event.
     private static let maxAttempts = 8
 
     /// Replaces the run state in the cluster, unless another process has written it. If the stored state was deleted,
     /// it is created again.
     ///
-    /// A slow server may still apply an earlier write that this process has given up. This method recognizes such a
-    /// write by its text, and overwrites it. Comparing the Lease holder name would not be enough, because a cloned
-    /// computer has the same host name and folder.
+    /// This process may have stopped waiting for an earlier write, and a slow server may still apply that write. This
+    /// method recognizes its own earlier write by the text, and overwrites it. The Lease holder name cannot be used for
+    /// this check, because a cloned computer has the same host name and folder.
     ///
     /// - Returns: false if another process has written the state.
     private func replaceCopy(by text: String) async throws -> Bool {

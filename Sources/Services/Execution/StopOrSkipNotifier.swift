@@ -9,7 +9,7 @@ final class StopOrSkipNotifier: Sendable {
 
     private let state = Mutex(State())
 
-    /// The number of signals so far.
+    /// How many times this notifier has signalled a request to stop the run or to skip a node.
     var count: Int { state.withLock(\.count) }
 
     func send() {
@@ -21,7 +21,8 @@ final class StopOrSkipNotifier: Sendable {
         for one in waiting { one.finish() }
     }
 
-    /// Returns when more than `count` signals have been sent, or when the task is cancelled.
+    /// Waits until this notifier has signalled more than `count` stop or skip requests in total. Also returns if the
+    /// task is cancelled.
     func next(after count: Int) async {
         let (stream, continuation) = AsyncStream<Void>.makeStream()
         let isSignalled = state.withLock { state in

@@ -18,8 +18,8 @@ extension TimeZoneTable {
         for moment in stride(from: first + step, through: first + 740 * 86_400_000, by: Int64.Stride(step)) {
             let present = offset(moment)
             guard present != shifts.last?.offset else { continue }
-            // The UTC offset has changed in this interval, for example for daylight saving time. Find the exact second
-            // of the change by binary search.
+            // The UTC offset has changed between `moment - step` and `moment`, for example for daylight saving time.
+            // Find the exact second of the change by binary search.
             var (before, after) = ((moment - step) / 1000, moment / 1000)
             while after - before > 1 {
                 let middle = (before + after) / 2

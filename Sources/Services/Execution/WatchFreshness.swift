@@ -11,16 +11,16 @@ struct WatchFreshness {
 
     mutating func end() { lastResponse = nil }
 
-    /// The maximum round-trip time of a liveness check of the API. A slower response is ignored as outdated, because
-    /// the computer that runs Evenkeel was probably suspended during the request. The limit is high enough that a slow
-    /// API server does not reach it.
+    /// The maximum round-trip time of a liveness check of the API. A slower response probably means that Evenkeel's
+    /// computer was suspended during the request. Such a response is outdated, and is ignored. Even a slow API server
+    /// answers within this limit.
     private static let maxRoundTrip: Duration = .seconds(60)
 
     /// Records a response from the API.
     ///
     /// - Parameter sentAt: the time when the request was sent.
-    /// - Returns: true if the run was waiting for this response, because its view of the cluster was too old to make a
-    ///   decision.
+    /// - Returns: true if the run was waiting for this response. A run waits like this when its view of the cluster is
+    ///   too old for a decision.
     mutating func recordResponse(sentAt: Instant, receivedAt now: Instant) -> Bool {
         guard lastResponse != nil, now.since(sentAt) <= Self.maxRoundTrip else { return false }
         lastResponse = now

@@ -11,12 +11,12 @@ package protocol WaveValidator: Sendable {
     ///   - settled: the nodes whose maintenance is complete.
     func validate(_ wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveValidationResult
 
-    /// Returns the nodes whose maintenance may start before their planned wave, while other nodes are still in
+    /// Returns the nodes that may start maintenance now, before their planned wave and while other nodes are still in
     /// maintenance. Empty if no node may start now. Used only if the setting `policy.pace` is `eager`.
     func earlyStarts(for request: EarlyStartInput, in cluster: Cluster) -> [EarlyStart]
 
-    /// Describes how the control plane's quorum would be at risk if this node went down now. Nil if the quorum would
-    /// hold. Also nil if the node is already down, or is not in the control plane.
+    /// Describes the risk to the control plane's quorum if this node goes down now. Nil if the quorum would be kept.
+    /// Also nil if the node is already down, or is not in the control plane.
     func quorumProblem(without node: String, in cluster: Cluster) -> String?
 }
 
@@ -39,14 +39,14 @@ package struct EarlyStart: Hashable, Sendable {
 
 /// The input for deciding which nodes may start their maintenance before their own wave.
 package struct EarlyStartInput: Hashable, Sendable {
-    /// The nodes that might start their maintenance before their own wave, in the order in which to try them.
+    /// The nodes that might start their maintenance before their planned wave. They are tried in this order.
     package var candidates: [String]
     /// All nodes that are cordoned, or about to be.
     package var cordoned: [String]
     /// The cordoned nodes that may still have pods to evict.
     package var draining: [String]
-    /// The version to which the current wave upgrades its nodes. Nil if the wave uses the plan's target version, or if
-    /// the plan is not an upgrade.
+    /// The target version of the current wave. Nil if the wave uses the plan's target version, or if the plan is not an
+    /// upgrade.
     package var version: Version?
     /// All nodes that still need maintenance, including the candidates.
     package var remaining: [String]
@@ -71,9 +71,11 @@ package struct EarlyStartInput: Hashable, Sendable {
 }
 
 package enum WaveValidationResult: Hashable, Sendable {
-    /// The wave is safe. The pods in `waiting` fit on no other node, and stay Pending until their own node is back.
+    /// The wave is safe to start. `waiting` lists the pods that fit on no other node. These pods stay Pending until
+    /// their own node is back.
     case safe(waiting: Set<PodID> = [])
-    /// The planned wave is no longer safe, so the remaining nodes were planned again. `by` holds the new waves.
+    /// The planned wave is no longer safe, so the remaining nodes were planned again. The associated value `by` has the
+    /// new waves.
     case replaced(reason: String, by: [PlannedWave])
     /// No wave is safe to start on the live cluster now. `fix` is advice for the user on how to remove the cause.
     case blocked(reason: String, fix: String? = nil)

@@ -17,8 +17,8 @@ struct WorkloadHealthSampler {
         for sample in earlier { remember(sample) }
     }
 
-    /// Returns a health sample for each workload and PDB whose pod counts in this snapshot differ from the last known
-    /// ones.
+    /// Compares the pod counts in this snapshot with the last known counts. Returns a health sample for each workload
+    /// and PDB whose counts have changed.
     mutating func samples(of cluster: Cluster, at instant: Instant) -> [RunHealthSample] {
         var fresh = ClusterHealthTracker(cluster, guarded: selectedWorkloads)
         _ = fresh.changes()
@@ -36,14 +36,14 @@ struct WorkloadHealthSampler {
     mutating func samples(after changes: [ClusterChange], at instant: Instant) -> [RunHealthSample] {
         for change in changes { counts?.apply(change) }
         return changedSamples(in: (counts?.changes() ?? []).compactMap { RunHealthSample($0, at: instant) }) {
-            // Produce no sample for a workload or PDB that neither exists now nor existed before.
+            // Produce no sample for a workload or PDB that has never existed.
             $0.wanted != 0 || $0.healthy != 0 || !$0.workloads.isEmpty
         }
     }
 
-    /// Records that the cluster is not observed from `instant` on. Returns one "unobserved" sample for every workload
-    /// and PDB. If a workload or PDB already has a sample that is newer than `instant`, the time of that sample is used
-    /// instead.
+    /// Records that Evenkeel cannot observe the cluster, starting at the time `instant`. Returns one sample, marked as
+    /// unobserved, for every workload and PDB. The sample has the time `instant`, or the time of the object's previous
+    /// sample if that is later.
     mutating func beginGap(at instant: Instant) -> [RunHealthSample] {
         counts = nil
         let gaps = last.values.filter(\.observed).map { sample in

@@ -45,9 +45,9 @@ package struct ComponentConfigFiles: Hashable, Sendable {
         }
     }
 
-    /// The script that prints the kubelet's arguments on a node. The script also prints the configuration files that
-    /// are named in the arguments of Kubernetes components. Possible secrets are removed before the output leaves the
-    /// node.
+    /// The script that prints the kubelet's arguments on a node. The arguments of Kubernetes components can name
+    /// configuration files, and the script prints those files too. Possible secrets are removed before the output
+    /// leaves the node.
     static let script = #"""
         export LC_ALL=C PATH="${PATH:-/usr/bin:/bin}:/usr/sbin:/sbin"
         tab=$(printf '\t')

@@ -3,17 +3,18 @@ import SSH
 
 /// A pool of SSH connections to a jump host, shared by the nodes behind that host.
 ///
-/// One SSH connection can open only one channel at a time. If a node is down, the jump host may need minutes to give up
-/// on that channel. So while one connection is opening a channel, the next node gets another connection.
+/// Each node needs a channel on such a connection. A connection can open only one channel at a time. If a node is down,
+/// the attempt to open its channel may take minutes to fail. So while one connection is opening a channel, the next
+/// node gets another connection.
 actor JumpHostConnectionPool {
     private struct Entry {
         let connection: SSHConnection
-        /// The connections to the jump hosts through which this jump host is reached. These connections are closed
-        /// after `connection`.
+        /// The connections to the earlier jump hosts in the chain, which lead to this jump host. They are closed after
+        /// the property `connection` is closed.
         let earlierHops: [SSHConnection]
         var isOpening = false
-        /// True if this connection cannot open a channel now. Evenkeel has given up an earlier attempt to open a
-        /// channel, but the jump host has not answered that attempt yet.
+        /// True if this connection cannot open a channel now. An earlier request to open a channel is still unanswered
+        /// by the jump host, although Evenkeel has stopped waiting for it.
         var isStuck = false
         var uses = 0
     }

@@ -30,7 +30,8 @@ package struct NodeFacts: Hashable, Sendable, Codable {
     package var disks: [Disk] = []
     /// How far the node's clock is ahead of the local clock, in milliseconds.
     package var clockSkewMilliseconds: Int64 = 0
-    /// The possible error of the clock skew: half the round-trip time.
+    /// The maximum measurement error of the node's clock skew, in milliseconds. It is half the round-trip time to the
+    /// node.
     package var clockUncertaintyMilliseconds: Int64 = 0
     /// The certificates on the node, sorted by path. Includes only readable certificates, and is empty if the node has
     /// no `openssl`.

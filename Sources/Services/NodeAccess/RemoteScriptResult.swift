@@ -8,8 +8,8 @@ enum RemoteScriptResult: Equatable {
     /// The script had not ended when Evenkeel stopped waiting. Evenkeel waits a little longer than the script's
     /// timeout.
     case timedOut
-    /// The node did not run the script. The reason `.busy` means that another script was still running on the node when
-    /// Evenkeel stopped waiting for it.
+    /// The node did not run the script. For example, the reason `.busy` means that another script was running on the
+    /// node, and did not end in time.
     case refused(ScriptFencingToken.RejectionReason)
     case connectionLost(SSHError)
 
@@ -24,9 +24,9 @@ enum RemoteScriptResult: Equatable {
             case .timedOut: return Self.timeoutMessage(limit)
             }
         case .exited(.signal(let name), let elapsed):
-            // Treat these signals as a timeout if the time limit has passed. At the timeout, `timeout -k` sends KILL to
-            // its whole process group, including itself. The result is then a signal, not the usual exit status of
-            // `timeout`.
+            // At the time limit, the command `timeout -k` sends KILL to its whole process group, including itself. The
+            // script then ends with a signal, not with the usual exit status of `timeout`. So treat TERM or KILL as a
+            // timeout if the time limit has passed.
             let isTimeout = ["TERM", "KILL"].contains(name) && elapsed >= limit
             return isTimeout ? Self.timeoutMessage(limit) : "killed by signal \(name)"
         case .timedOut: return Self.timeoutMessage(limit)

@@ -21,7 +21,8 @@ extension SSHNodeShell {
         }
         let asRoot = try await read(script, become, on: node)
         if case .text(let path, let text) = asRoot { return (path, text) }
-        // The attempt to read the file as root did not even start, so report that sudo failed.
+        // Here `.failed` means that the script for reading the file as root did not even start. So report that sudo has
+        // failed.
         if case .failed(let message) = asRoot {
             throw NodeFileReadError.sudoRefused(node.node, user: user, message: message)
         }

@@ -13,31 +13,31 @@ extension SSHNodeShell {
         package var usesSudo = true
         /// The password that is passed to sudo on standard input. Nil if sudo must work without a password.
         package var sudoPassword: String?
-        /// The login name that needs no sudo.
+        /// The name of the root user. A login with this name needs no sudo.
         package var rootName = "root"
         /// The jump hosts through which the nodes are reached, first to last.
         package var jumps: [SSHEndpoint]
         /// The SSH options of single nodes, by node name. They override the general options.
         package var nodeRoutes: [String: NodeSSHRoute] = [:]
-        /// The folder against which relative upload paths are resolved.
+        /// The base folder for relative paths of files to upload.
         package var uploadFolder = "."
         package var transfer: SSHUploadOptions
         /// Secret values that must be masked in all output and reports.
         package var secrets: [String]
         /// The maximum number of connections that are being set up at the same time.
         package var maxConcurrentLogins = 32
-        /// The command that starts a reboot, and returns before the node goes down. If the command exits with
-        /// ``rebootInhibitedExitCode``, its output names the program that blocks the reboot.
+        /// The command that starts a reboot, and returns before the node goes down. Another program may block the
+        /// reboot. The command then exits with ``rebootInhibitedExitCode``, and prints the name of that program.
         package var rebootCommand: String
         /// A file on the nodes whose content changes with each boot.
         package var bootIDFile: String
         /// Measures how long a script runs.
         package var clock: any Clock<Duration>
 
-        /// The default reboot script, which uses `systemctl`. Since systemd 257, `systemctl` honors inhibitor locks
-        /// even for root (org.freedesktop.login1(5)). For example, a package manager takes such a lock to block reboots
-        /// while it works. The `reboot` command ignores these locks, so the script uses `reboot` only if systemd is not
-        /// usable.
+        /// The default reboot script, which uses `systemctl`. A program such as a package manager can take an inhibitor
+        /// lock, to block reboots while it works. Since systemd 257, `systemctl` honors these locks even for root
+        /// (org.freedesktop.login1(5)). The `reboot` command ignores the locks, so the script uses `reboot` only if
+        /// systemd is not usable.
         package static let defaultRebootScript = """
             export LC_ALL=C
             words=$(systemctl reboot 2>&1) && exit 0
@@ -49,8 +49,8 @@ extension SSHNodeShell {
             esac
             exec reboot
             """
-        /// The exit code with which the reboot command reports that another program blocks the reboot. The value is
-        /// `EX_TEMPFAIL` of sysexits.h.
+        /// The exit code of the reboot command if another program blocks the reboot. The value is `EX_TEMPFAIL` of
+        /// sysexits.h.
         static let rebootInhibitedExitCode = 75
         /// The file with a random ID that changes with each boot; see random(4).
         package static let linuxBootIDFile = "/proc/sys/kernel/random/boot_id"

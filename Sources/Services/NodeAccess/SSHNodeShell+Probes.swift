@@ -34,7 +34,7 @@ extension SSHNodeShell {
         try await connection(to: node).checkForwarding(to: host, port: port, limit: limit)
     }
 
-    /// Opens a loopback port whose connections are forwarded through the node to an address.
+    /// Opens a local loopback port. Each connection to that port is forwarded through the node to `host` and `port`.
     package func forward(to host: String, port: Int, from node: NodeSSHTarget) async throws -> SSHPortForwarding {
         try await connection(to: node).forward(to: host, port: port)
     }

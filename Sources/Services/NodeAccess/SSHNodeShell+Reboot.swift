@@ -6,8 +6,8 @@ import Support
 
 /// Reboots a node and waits for it.
 extension SSHNodeShell {
-    /// Reboots the node, and waits until the node is back. Skips the reboot if the node's boot ID already differs from
-    /// `work.bootID`, because the node has then rebooted already.
+    /// Reboots the node, and waits until the node is back. If the node's boot ID differs from `work.bootID`, the node
+    /// has already rebooted. No second reboot is started in that case.
     ///
     /// - Returns: the reason for a failure. Nil if the node is back.
     func reboot(

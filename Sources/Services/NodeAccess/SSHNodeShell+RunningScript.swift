@@ -2,7 +2,7 @@ package import Config
 package import Execution
 import SSH
 
-/// Finds scripts that are still running on a node, although the Evenkeel process or SSH connection that started them
+/// Finds leftover playbook scripts on a node. A script can keep running after its Evenkeel process or SSH connection
 /// has ended.
 extension SSHNodeShell {
     /// Finds an Evenkeel script that is still executing on the node. See ``NodeShell`` for the parameters.

@@ -6,7 +6,7 @@ package import SSH
 package struct PreUploadedFile: Hashable, Sendable, Codable {
     package enum Outcome: String, Hashable, Sendable, Codable {
         case sent
-        /// An interrupted upload was completed.
+        /// An earlier upload of the file was interrupted, and this upload has sent the rest.
         case resumed
         /// The file was already on the node.
         case present
@@ -24,13 +24,14 @@ package struct PreUploadedFile: Hashable, Sendable, Codable {
 }
 
 extension SSHNodeShell {
-    /// Uploads the files of the steps to a node in advance, so that none is missing during the maintenance.
+    /// Uploads the files of the playbook steps to a node in advance, so that none is missing during the maintenance.
     ///
-    /// The files are stored in `.evenkeel` in the login user's folder, so no file in use is touched. A file that is
-    /// already staged or at its target is not sent again. An interrupted upload is resumed.
+    /// The files are stored in the staging folder `.evenkeel` in the login user's home folder. So the upload changes no
+    /// file that the node uses. A file is not sent again if it is already in that folder or at its target path. An
+    /// interrupted upload is resumed.
     ///
     /// - Parameter progress: called periodically with a file's path and its progress.
-    /// - Returns: the staged files in order, and the reason if a file could not be staged.
+    /// - Returns: the uploaded files in order, and the reason if a file could not be uploaded.
     /// - Throws: ``SSHError`` if the node cannot be reached, or `CancellationError`.
     package func stage(
         _ steps: [PlaybookStep],

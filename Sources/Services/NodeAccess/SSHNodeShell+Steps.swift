@@ -9,12 +9,12 @@ import Support
 extension SSHNodeShell {
     /// Runs a playbook step on the node. See ``NodeShell`` for the parameters.
     ///
-    /// The step's `check` script runs once, before the first attempt. If an attempt fails after its reboot has begun,
-    /// the retry does not repeat the `run` script or a completed reboot. The retry only waits for the node and runs the
+    /// The step's `check` script runs once, before the first attempt. An attempt may fail after its reboot has begun.
+    /// The retry then repeats neither the `run` script nor a completed reboot. It only waits for the node, and runs the
     /// `verify` script.
     ///
-    /// - Throws: ``SSHError`` if the node cannot be reached or refuses commands, `CancellationError`, the errors of
-    ///   `pass`, and `StepSupersededError`.
+    /// - Throws: ``SSHError`` if the node cannot be reached or refuses commands, `CancellationError`, the errors of the
+    ///   ``StepGuard`` callbacks, and `StepSupersededError`.
     package func perform(
         _ step: PlaybookStep,
         on node: NodeSSHTarget,
@@ -111,8 +111,8 @@ extension SSHNodeShell {
         }
         if work.bootID == nil, let script = work.step.run {
             let end = try await execute(script, work, tail, by: stepGuard)
-            // The node records which scripts have succeeded, so that a resumed run can skip them. Only the first
-            // attempt may skip the script in this way. Setting `hasRun` makes later attempts run the script again.
+            // The node records which scripts have succeeded, so that a resumed run can skip them. But a retry of the
+            // step must really run the script again. Setting `hasRun` turns the skipping off for all later attempts.
             work.hasRun = true
             if let failure = end.failure(limit: work.step.timeout) {
                 guard case .connectionLost = end else { return failure }
@@ -204,11 +204,12 @@ extension SSHNodeShell {
     }
 
     /// Runs a script, but first waits until any other Evenkeel script on the node has ended. The other script may be
-    /// left over from a crashed process or a lost connection. The waiting is limited, because the other script is
-    /// stopped at its own timeout.
+    /// left over from a crashed process or a lost connection. The waiting cannot last forever, because the other script
+    /// has its own timeout.
     ///
-    /// - Parameter pass: confirms before each attempt that the run may still change the node. Nil for a read-only
-    ///   script.
+    /// Before each attempt, the ``StepGuard`` confirms that the run may still change the node. A read-only script needs
+    /// no such guard.
+    ///
     /// - Throws: `StepSupersededError` if a later run has already worked on the node.
     func execute(
         _ script: String,
@@ -234,8 +235,8 @@ extension SSHNodeShell {
 
     private static let busyPause: Duration = .seconds(1)
 
-    /// Runs the script, unless another Evenkeel script is running on the node. The node enforces the script's timeout.
-    /// Evenkeel also enforces the timeout locally, with an added margin.
+    /// Runs the script, unless another Evenkeel script is running on the node. The node stops the script at its
+    /// timeout. Evenkeel also applies its own, slightly longer timeout.
     private func executeUnlessBusy(
         _ script: String,
         _ work: PlaybookStepExecution,
@@ -291,15 +292,15 @@ struct PlaybookStepExecution {
     var rebootTimeout: Duration
     /// The boot ID from before the step's reboot. Nil until the reboot has begun.
     var bootID: String?
-    /// The fencing token that tells the node which run and step a script belongs to. After another process has taken
-    /// the run over, the node rejects scripts with the old token.
+    /// The fencing token that is sent with each script. It identifies the script's run and step. After another process
+    /// has taken the run over, the node rejects scripts with the old token.
     var ticket: ScriptFencingToken?
-    /// True if the script takes the node's script lock, which allows only one Evenkeel script at a time. False for the
-    /// scripts of `evenkeel plan`, so that they leave no lock file and never delay a run.
+    /// True if the script takes the node's script lock. The lock allows only one Evenkeel script at a time. The scripts
+    /// of `evenkeel plan` do not take the lock, so they leave no lock file and never delay a run.
     var takesLock = true
     /// True if the script answers a yes/no question, so that exit code 1 means "no" and is not a failure.
     var isYesNoScript = false
-    /// True after this process has run the step's `run` script.
+    /// True after this Evenkeel process has executed the playbook step's main script (its `run` field).
     var hasRun = false
     /// Called when the step starts a script, starts a reboot, or begins to wait for something.
     var reportActivity: @Sendable (StepActivity) -> Void = { _ in }

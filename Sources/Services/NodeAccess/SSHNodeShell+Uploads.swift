@@ -57,8 +57,9 @@ extension SSHNodeShell {
         file.hasPrefix("/") ? file : "\(options.uploadFolder)/\(file)"
     }
 
-    /// Installs a file at its target path. Uses the copy that was uploaded in advance, if there is one. Otherwise
-    /// uploads the file now: directly to the target, or through the staging folder if the step uses sudo.
+    /// Installs a file at its target path on the node. Uses the copy that was uploaded in advance, if there is one.
+    /// Otherwise uploads the file now. A step without sudo uploads directly to the target path. A step with sudo
+    /// uploads to a staging folder first.
     private func put(
         _ file: LocalFileToUpload,
         at target: String,
@@ -157,12 +158,13 @@ extension PlaybookStepExecution {
     /// name is empty, and the upload is left out.
     var uploads: [PlaybookUpload] { step.uploads.filter { !$0.file.expanded(with: variables).isEmpty } }
 
-    /// The path on the node at which an uploaded file is kept until a step installs it. The path is relative to the
-    /// login user's home folder. Each node has its own subfolder, because nodes may share a home folder.
+    /// The temporary path of an uploaded file on the node. The file stays there until a playbook step installs it. The
+    /// path is relative to the login user's home folder. Each node has its own subfolder, because nodes may share a
+    /// home folder.
     func stagingPath(_ file: LocalFileToUpload) -> String { ".evenkeel/\(node.node)/\(file.sha256)" }
 
-    /// A copy of this context, with environment variables that describe one uploaded file. The scripts that check and
-    /// install the file use these variables.
+    /// Returns a copy of this step execution, with added environment variables that describe one uploaded file.
+    /// Evenkeel's scripts read these variables when they check and install the file.
     func forInstalling(_ file: LocalFileToUpload, at target: String, mode: UInt32) -> PlaybookStepExecution {
         var work = self
         work.variables = [

@@ -22,8 +22,8 @@ final class ScriptNoticeScanner: Sendable {
     private let state = Mutex(State())
 
     init(secrets: [String], notify: @escaping @Sendable (String) -> Void) {
-        // Treat each line of a multi-line secret as a secret of its own. A notice is only one line, so it could contain
-        // one line of a secret but never the whole secret.
+        // The scanner masks secrets in one output line at a time. A multi-line secret would never match a single line.
+        // So treat each line of such a secret as a secret of its own.
         mask = SecretRedactor(secrets.flatMap { $0.split(whereSeparator: \.isNewline).map(String.init) })
         self.notify = notify
     }
@@ -35,7 +35,8 @@ final class ScriptNoticeScanner: Sendable {
         }
     }
 
-    /// Call this when a script has ended, to process a last line without a newline.
+    /// Processes the last line of a script's output, even if the line has no newline. Call this when the script has
+    /// ended.
     func endScript() { for stream in 0...1 { append([UInt8(ascii: "\n")], to: stream) } }
 
     private func append(_ bytes: [UInt8], to stream: Int) {

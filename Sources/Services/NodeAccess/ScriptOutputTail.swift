@@ -13,8 +13,8 @@ final class ScriptOutputTail: Sendable {
 
     private let limit: Int
     private let mask: SecretRedactor
-    /// Scans the complete output, before truncation, for lines with `evenkeel-notice: ` (messages for the user). Nil
-    /// for scripts that cannot send such messages.
+    /// Scans the complete output for messages to the user, before the output is truncated. Such a message is a line
+    /// that begins with `evenkeel-notice: `. Nil for scripts that cannot send such messages.
     let notices: ScriptNoticeScanner?
     private let buffer = Mutex(Buffer())
 

@@ -1,8 +1,8 @@
 package import ClusterModel
 
-/// The information that `evenkeel agent` has about its cluster. The information is saved on disk, so that the agent can
-/// do some work while the cluster is unreachable. The agent can still send reports, and accept a signed instruction
-/// that ends its recurring maintenance.
+/// The information that `evenkeel agent` has about its cluster. The information is saved on disk for times when the
+/// cluster is unreachable. The agent can then still send reports, and accept a signed instruction to end its recurring
+/// maintenance.
 package struct AgentClusterInfo: Hashable, Sendable, Codable {
     package var name: String
     /// An ID that distinguishes this cluster from all others.

@@ -1,8 +1,8 @@
 import Foundation
 import Support
 
-/// A file lock that allows only one agent for each state folder, so that no signed order (a work instruction) is
-/// executed twice. The kernel releases the lock when the agent exits.
+/// A file lock that allows only one `evenkeel agent` process for each state folder. Two agents could execute the same
+/// signed instruction twice. The kernel releases the lock when the agent exits.
 struct AgentInstanceLock: ~Copyable {
     private let descriptor: Int32
 
@@ -17,8 +17,8 @@ struct AgentInstanceLock: ~Copyable {
         }
         descriptor = open("\(folder)/agent.lock", O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw UserError("\(folder): cannot be written: name another --state-dir") }
-        // Take the lock. If this fails, the file is still closed: all properties are set by now, so Swift calls
-        // `deinit` after the throw.
+        // Take the lock. A failure does not leak the file descriptor. All properties are set by now, so after a throw
+        // Swift calls `deinit`, which closes the file.
         guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
             throw UserError("\(folder): another agent is at work here: end it first")
         }

@@ -14,7 +14,8 @@ struct AllowedSignersFile {
 
     /// Parses the text of an `allowed_signers` file.
     ///
-    /// - Returns: nil if the file has more than plain Ed25519 keys and namespaces, for example patterns or dates.
+    /// - Returns: nil if the file contains anything except plain Ed25519 keys and namespaces, for example patterns or
+    ///   dates.
     init?(_ text: String) {
         for line in text.split(whereSeparator: \.isNewline) {
             let fields = line.split(whereSeparator: { $0 == " " || $0 == "\t" }).map(String.init)

@@ -1,8 +1,9 @@
 import Foundation
 import Support
 
-/// Counts the findings of `evenkeel doctor --output json`. The agent's report leaves the cluster's site, so it includes
-/// only the counts. The messages of the findings contain names that must not leave the site.
+/// Counts the findings of `evenkeel doctor --output json`, for the agent's status report. The report is sent to people
+/// outside the cluster's site. The messages of the findings contain confidential names, so the report includes only the
+/// counts.
 struct DoctorReportSummary {
     /// Lines such as `2 warnings: unhealthy-pod`, the most severe first.
     let lines: [String]

@@ -4,8 +4,8 @@ import Subprocess
 import Support
 import SystemPackage
 
-/// Starts Evenkeel commands as child processes of the agent, to do the work that a signed order (a work instruction)
-/// requests.
+/// Starts Evenkeel commands as child processes of the agent. The agent uses these commands to carry out the signed
+/// instructions (orders) that it receives.
 package struct EvenkeelSubprocessRunner: Sendable {
     /// The output and the error of a command.
     struct CommandResult: Sendable {
@@ -42,12 +42,13 @@ package struct EvenkeelSubprocessRunner: Sendable {
 
     private static var currentExecutable: String { Bundle.main.executablePath ?? CommandLine.arguments[0] }
 
-    /// True if this file is the Evenkeel executable that the agent runs now, or will run after its next start.
+    /// True if this file is the agent's current Evenkeel executable, or the executable for the agent's next start.
     func isInUse(_ file: WorkOrderAttachment) -> Bool {
         selfUpdate.selectedDigest == file.sha256 || file.matchesFile(at: Self.currentExecutable)
     }
 
-    /// The path at which the executable with this digest is stored.
+    /// The local path of the Evenkeel executable with this digest. The agent stores such executables for its
+    /// self-updates.
     func executablePath(of digest: String) -> String { selfUpdate.executablePath(of: digest) }
 
     /// The signals that halt a run when the agent has to exit. The agent sends SIGUSR1 first. The run then finishes the
@@ -114,7 +115,7 @@ extension EvenkeelSubprocessRunner {
         var run: String
         var state: String
         var reason: String?
-        /// The cause for which an unfinished run has stopped. Nil for a run that is still active or has ended.
+        /// The reason why an unfinished run has stopped, such as `crash`. Nil if the run is still active or has ended.
         var stoppedBy: String?
         var terms: RunStartSettings?
         var nodesDone: Int

@@ -1,7 +1,7 @@
 import Foundation
 
-/// The URL, options and environment for running Git against a remote. A password or token moves from the URL into the
-/// environment, because all local users can read process arguments.
+/// The URL, options and environment for running Git against a remote. All local users can read the arguments of a
+/// process. So a password or token is removed from the URL, and passed in the environment instead.
 struct GitRemote {
     /// The URL without user name and password.
     private(set) var url: String
@@ -9,7 +9,7 @@ struct GitRemote {
     let options: [String]
     private(set) var variables: [String: String]
 
-    /// A credential helper (gitcredentials(7)) that answers from the environment.
+    /// A Git credential helper (gitcredentials(7)) that reads the user name and password from environment variables.
     private static let credentialHelper =
         #"!f() { test "$1" != get || printf 'username=%s\npassword=%s\n' "$EVENKEEL_USER" "$EVENKEEL_PASSWORD"; }; f"#
 
@@ -21,9 +21,9 @@ struct GitRemote {
         if var parts = URLComponents(string: rawURL), ["http", "https"].contains(parts.scheme), let user = parts.user {
             variables = ["EVENKEEL_USER": user, "EVENKEEL_PASSWORD": parts.password ?? ""]
             if parts.password == nil {
-                // The URL has a user name but no password. The name may itself be an access token. Otherwise, a
-                // credential helper in the user's Git configuration may have the password. Both cases work, because Git
-                // tries the user's helpers before Evenkeel's own helper.
+                // The URL has a user name but no password. Either the name is an access token, or one of the user's Git
+                // credential helpers has the password. Both cases work: Git tries the user's helpers first, and then
+                // Evenkeel's own helper.
                 variables.merge(Self.setting("credential.username", user)) { $1 }
             } else {
                 // An empty value disables the Git credential helpers that are configured on this computer.

@@ -4,8 +4,8 @@ import Subprocess
 import Support
 import SystemPackage
 
-/// Fetches orders (signed instructions for the agent) from a Git repository, and pushes the agent's reports to the
-/// repository. Reads Git objects directly, so nothing is checked out and no Git hook runs.
+/// Connects the agent to a Git repository. Fetches orders (signed instructions for the agent) from the repository, and
+/// pushes the agent's reports to it. Reads Git objects directly, so nothing is checked out and no Git hook runs.
 struct GitWorkOrderTransport: WorkOrderTransport {
     let url: String
     let branch: String
@@ -105,8 +105,8 @@ struct GitWorkOrderTransport: WorkOrderTransport {
 
     private func prepare() async throws {
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-        // Remove the lock files and partial packs that a killed Git process has left. This is safe, because the agent
-        // holds a lock that keeps other processes out of this folder.
+        // A killed Git process may have left lock files and partial packs. Remove them. No other process can be using
+        // them, because the agent holds a lock for this folder.
         for path in try FileManager.default.subpathsOfDirectory(atPath: folder)
         where path.hasSuffix(".lock") || path.contains("/tmp_") {
             tryOrLog { try FileManager.default.removeItem(atPath: "\(folder)/\(path)") }

@@ -124,8 +124,8 @@ struct HTTPWorkOrderTransport: WorkOrderTransport {
         }
     }
 
-    /// The maximum size of the bundle: the tar archive that contains this order (a signed instruction) and the files
-    /// that the order lists.
+    /// Returns the maximum size of a bundle, in bytes. A bundle is a tar archive with an order (a signed instruction)
+    /// and its files. The size is computed from the file list in the order `text`.
     private func maxBundleBytes(of text: Data) throws -> Int {
         let files = try SignedDocument(fileContents: text).read(WorkOrder.self).allFiles
         // In a tar archive, each file also needs a header and padding. Some tar programs also end the archive with 10

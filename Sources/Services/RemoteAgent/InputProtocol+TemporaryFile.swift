@@ -6,8 +6,8 @@ import SystemPackage
 extension InputProtocol where Self == FileDescriptorInput {
     /// Provides a child process's standard input from an unnamed temporary file.
     ///
-    /// A pipe is not safe here. If the child exits before it has read the whole pipe, the Subprocess library ends the
-    /// Evenkeel process. Such an early exit really happens, for example when a run is stopped.
+    /// A pipe is not safe here. A child can exit before it has read all its input, for example when a run is stopped.
+    /// With a pipe, the Subprocess library would then end the Evenkeel process.
     static func file(of data: Data) throws -> Self {
         let path = FileManager.default.temporaryDirectory.appending(path: "evenkeel-\(UUID().uuidString)").path
         let file = try FileDescriptor.open(

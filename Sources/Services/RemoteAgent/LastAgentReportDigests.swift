@@ -1,13 +1,15 @@
 import ClusterModel
 
-/// Digests of the agent's last report. The agent compares them with the digests of its next report. The comparison
-/// decides whether the next report is skipped, overwrites the last report's file, or gets a new file.
+/// Digests of the agent's last report. The agent compares them with the digests of its next report, to find out what
+/// has changed. Depending on the change, the agent skips the next report, overwrites the last report, or writes a new
+/// file.
 struct LastAgentReportDigests: Codable {
-    /// The digest of the report's parts that must not get lost: the serial number of the last order (signed
-    /// instruction), the run's ID, and one-time messages. If this digest changes, the next report gets a new file
-    /// instead of overwriting the last one.
+    /// The digest of the report fields that a later report must not overwrite. These fields are the run's ID, one-time
+    /// messages, and the serial number of the last order (signed instruction). If this digest changes, the next report
+    /// is written to a new file.
     var historyDigest: String
-    /// The digest of the whole report, except its number, its time and the availability figures, which always change.
+    /// The digest of the report's content. It leaves out the fields that change in every report: the number, the time
+    /// and the availability figures.
     var contentDigest: String
     var at: Instant
 

@@ -1,10 +1,12 @@
 package import ClusterModel
 import Execution
 
-/// The status of the scheduled maintenance, for the report that `evenkeel agent` sends out of the cluster's site. Names
-/// of nodes and workloads may appear only in the fields that give a reason.
+/// The status of the scheduled maintenance, as part of the report of `evenkeel agent`. The report is sent to people
+/// outside the cluster's site. So names of nodes and workloads may appear only in the fields that explain a problem,
+/// such as `reason`.
 package struct MaintenanceStatusReport: Hashable, Sendable, Codable {
-    /// The status of one scheduled maintenance that an order (a signed instruction for the agent) has set up.
+    /// The status of one scheduled maintenance. The agent has received this maintenance in a signed instruction (an
+    /// order).
     package struct ScheduleStatus: Hashable, Sendable, Codable {
         package var name: String
         /// The result of the last maintenance window, as in `evenkeel status --output json`. Nil before the first
@@ -16,7 +18,8 @@ package struct MaintenanceStatusReport: Hashable, Sendable, Codable {
         package var reason: String?
         package var nodesDone: Int?
         package var nodesLeft: Int?
-        /// How many of the latest maintenance windows in a row had nodes to maintain, but finished none of them.
+        /// The number of consecutive maintenance windows without progress, counted back from the latest window. In such
+        /// a window, nodes needed maintenance, but no node was finished.
         package var windowsWithoutProgress = 0
         /// The last time when all nodes of this maintenance were up to date.
         package var lastSuccess: Instant?
@@ -33,8 +36,8 @@ package struct MaintenanceStatusReport: Hashable, Sendable, Codable {
     }
 
     package var entries: [ScheduleStatus] = []
-    /// The number of notifications that are not yet delivered to a hook (a webhook or command). The agent's report has
-    /// only this number, because the texts of the notifications must not leave the cluster's site.
+    /// The number of notifications that are not yet delivered to a hook (a webhook or command). The report has only
+    /// this number, because the notification texts must not be sent outside.
     package var undeliveredNotices = 0
     /// The reason why the scheduler could not do all the maintenance that was due at its last check.
     package var failure: String?
@@ -42,7 +45,8 @@ package struct MaintenanceStatusReport: Hashable, Sendable, Codable {
 
 extension MaintenanceStatusReport {
     /// Builds the report from the saved state of the maintenance scheduler. Omits scheduled maintenances that were
-    /// removed or revoked. They never run again, so their last result would otherwise stay in the report forever.
+    /// removed or revoked. Such a maintenance never runs again, so its last result would otherwise stay in the report
+    /// forever.
     init(_ record: UnattendedMaintenanceState) {
         entries = (record.accountedUntil ?? [:]).keys.sorted().map { ScheduleStatus($0, in: record) }
         undeliveredNotices = record.notices?.count ?? 0

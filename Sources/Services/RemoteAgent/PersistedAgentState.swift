@@ -7,13 +7,13 @@ import Support
 /// After the agent has updated itself, another Evenkeel version may read the state. So new fields must be optional, and
 /// no field may change its meaning.
 struct PersistedAgentState: Codable {
-    /// An order (a signed instruction for the agent) that the agent has accepted and not yet finished.
+    /// An order that the agent has accepted and not yet finished. An order is a signed instruction for the agent.
     struct ActiveWorkOrder: Codable {
         /// The name of the order's file.
         var name: String
         var order: WorkOrder
-        /// The last run at the time when the agent began to execute this order. The agent later compares this value
-        /// with the current last run. A difference shows that the order has started or resumed a run.
+        /// Identifies the last run from before the agent began to execute this order (a signed instruction). The agent
+        /// later reads the last run again. If the two values differ, the order has started or resumed a run.
         var runBefore: RunIDAndSessionCount?
         /// True if the run halted only because the agent had to exit. Only older Evenkeel versions set this field.
         var isInterrupted: Bool?
@@ -25,20 +25,20 @@ struct PersistedAgentState: Codable {
         }
     }
 
-    /// True until the agent has fetched orders (its signed instructions) for the first time.
+    /// True if the agent is new: it has never fetched its signed instructions (orders).
     var isNew: Bool?
     /// The serial number of the last order (signed instruction) that the agent has accepted.
     var serial = 0
     /// The digest of the signed text of the last accepted order.
     var lastOrderDigest: String?
-    /// The serial number of the last accepted order (signed instruction) that starts work: `run`, `resume` or
-    /// `maintain`. A pause or abort order with a lower serial number is ignored.
+    /// The serial number of the last accepted `run`, `resume` or `maintain` order. An order is a signed instruction,
+    /// and these three kinds start work. A pause or abort order with a lower serial number is ignored.
     var lastStartSerial: Int?
-    /// The digests of all accepted orders (signed instructions) that stop work: pause, abort and revoke. The agent uses
-    /// the digests to execute each such order only once.
+    /// The digests of all accepted pause, abort and revoke orders (signed instructions). The agent uses the digests to
+    /// execute each such order only once.
     var stopOrderDigests: Set<String>?
-    /// The last cancellation of recurring maintenance by a signed `revoke` order. Cleared when the agent accepts a new
-    /// order for recurring maintenance.
+    /// Describes the last `revoke` order, a signed instruction that cancels recurring maintenance. Cleared when the
+    /// agent accepts a new order for recurring maintenance.
     var revocation: RemoteSiteReport.WorkOrderRevocation?
     /// The number of the last report.
     var reportNumber = 0
@@ -56,8 +56,8 @@ struct PersistedAgentState: Codable {
     var work: ActiveWorkOrder?
     /// The orders (signed instructions) that were rejected or have failed since the agent's last report.
     var failures: [RemoteSiteReport.WorkOrderFailure]?
-    /// The findings of `evenkeel doctor`, if an order (a signed instruction) has requested them since the agent's last
-    /// report.
+    /// The findings of `evenkeel doctor` for the agent's next report. Set only if a signed instruction (an order) has
+    /// requested this check since the last report.
     var findings: [String]?
     /// The orders (instructions for the agent) that cannot be executed yet, because they have too few signatures.
     var unsigned: [RemoteSiteReport.WorkOrderFailure]?
@@ -66,7 +66,8 @@ struct PersistedAgentState: Codable {
     /// True if the agent's next report must include a snapshot of the cluster, for example because a run could not
     /// start.
     var needsSnapshot: Bool?
-    /// The last halted run for which the agent has tried to take a cluster snapshot.
+    /// When a run halts, the agent tries to take a cluster snapshot. This field identifies the run of the last such
+    /// attempt.
     var lastSnapshotRun: RunIDAndSessionCount?
 
     static func read(from file: String) throws -> PersistedAgentState {
@@ -126,9 +127,9 @@ extension PersistedAgentState {
         return lastOrderDigest != text.digest
     }
 
-    /// True if an order (signed instruction) to pause, abort or revoke still has to be executed. Each such order is
-    /// executed once, even if another order has the same serial number. Such an order never stops work that a newer
-    /// order has started.
+    /// True if the agent still has to execute this pause, abort or revoke order (a signed instruction). Each such order
+    /// is executed once, even if another order has the same serial number. The result is false if a newer order has
+    /// started the work.
     ///
     /// - Parameter standing: the serial number of the active order for recurring maintenance. Nil if there is none.
     func isPending(stop order: WorkOrder, _ text: SignedDocument, standing: Int?) -> Bool {

@@ -6,15 +6,16 @@ import Support
 
 /// The files that a plan's playbook uploads to the nodes, determined without access to the cluster.
 package struct PlaybookFilesToUpload: Sendable {
-    /// Sorted and unique. Each path is absolute, or relative to ``folder``.
+    /// The paths of the files to upload, sorted and without duplicates. Each path is absolute, or relative to
+    /// ``folder``.
     package let paths: [String]
     /// The playbook's folder.
     package let folder: String
 
     /// Collects the paths of the files that the plan's playbook uploads.
     ///
-    /// - Parameter folder: the folder against which relative paths are resolved.
-    /// - Throws: `UserError` if a file name depends on a value that is known only when the plan runs, such as `RUN_ID`.
+    /// - Parameter folder: the base folder for relative paths.
+    /// - Throws: `UserError` if a file name depends on a value that is known only during the run, such as `RUN_ID`.
     package init(of plan: Plan, in folder: String) throws {
         self.folder = folder
         guard let attached = plan.playbook else {
@@ -44,7 +45,8 @@ package struct PlaybookFilesToUpload: Sendable {
                 }
             }
         }
-        // Drop the empty path. It appears when an upload path is a playbook input that has no value.
+        // An upload path can come from a playbook input. If that input has no value, the path is empty. Drop the empty
+        // path.
         paths = found.subtracting([""]).sorted()
     }
 
@@ -65,8 +67,8 @@ package struct PlaybookFilesToUpload: Sendable {
 }
 
 extension EmbeddedPlaybook {
-    /// A copy of the playbook whose upload paths point to the files that were unpacked in `folder`. An absolute path
-    /// such as `/opt/a` becomes `folder/root/opt/a`.
+    /// Returns a copy of the playbook with changed upload paths. The new paths point into `folder`, where the agent
+    /// unpacks the files. For example, `/opt/a` becomes `folder/root/opt/a`.
     func moved(to folder: String) throws -> EmbeddedPlaybook {
         let playbook = try Playbook.load(file: file, text: text)
         let leading = Set(playbook.distinctSteps.flatMap(\.uploads).compactMap { $0.file.variableNames?.first })

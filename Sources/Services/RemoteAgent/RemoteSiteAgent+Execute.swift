@@ -10,9 +10,8 @@ extension RemoteSiteAgent {
 
     // MARK: Checks before an order is accepted
 
-    /// Unpacks the files that came with an order (a signed instruction for the agent), and uploads them to the nodes.
-    /// Each file is first verified against the signed text. No node is drained at this point, and the method is safe to
-    /// repeat.
+    /// Unpacks the files of an order (a signed instruction for the agent), and uploads them to the nodes. Each file is
+    /// first checked against its digest in the order. This method drains no node, and is safe to repeat.
     func prepareFiles(of verified: VerifiedWorkOrder) async throws {
         let (order, files) = (verified.order, verified.order.files ?? [])
         if order.action == .renew {
@@ -110,8 +109,9 @@ extension RemoteSiteAgent {
             record.revocation = nil
         case .revoke: _ = try await stopWork(by: work.order, &record)
         }
-        // Add the command's failure to the agent's report only if the command did not start or resume a run. A run that
-        // has started records its failure itself. An unchanged `marker` shows that no run was started or resumed.
+        // If the command has started or resumed a run, the run records the failure itself. Otherwise add the failure to
+        // the agent's report. `marker` identifies the last run, so an unchanged `marker` means that no run was started
+        // or resumed.
         if let failure = result?.failure, try await status()?.marker == work.runBefore {
             record.addFailure(work.name, failure)
             record.needsSnapshot = work.order.action == .run
@@ -119,16 +119,16 @@ extension RemoteSiteAgent {
         return false
     }
 
-    /// Continues the order (a signed instruction) that the previous agent process was executing when it died. A run
-    /// that a user has paused stays paused.
+    /// Continues an order (a signed instruction) after the previous agent process has died while executing it. If a
+    /// user has paused the run, the run stays paused.
     func resumeInterrupted(
         _ work: PersistedAgentState.ActiveWorkOrder,
         _ record: inout PersistedAgentState
     ) async throws {
         let now = try await status()
         let hasBegun = now?.marker != work.runBefore
-        // Older agent versions set `isInterrupted` when they paused a run because the agent had to exit. Clear the
-        // flag, so that a later pause is treated as a pause by a user.
+        // Older agent versions paused the run when the agent had to exit, and set `isInterrupted` to record that. Clear
+        // the flag. Otherwise a user's later pause would be mistaken for such an interruption.
         record.work?.isInterrupted = nil
         try record.write(to: recordFile)
         let wasInterrupted = work.isInterrupted == true && now?.stoppedBy == "person"
@@ -144,22 +144,23 @@ extension RemoteSiteAgent {
             // The previous agent process has died, but its child process is still executing the run. Wait until the
             // child process ends.
             _ = try await withStopOrderPolling(&record, ["status", "--wait"] + program.stateOptions)
-            // The run's process may have crashed during the wait. In that case, resume the run.
+            // The run's process may have crashed while the agent was waiting for it to end. In that case, resume the
+            // run.
             if let work = record.work, try await status()?.stoppedBy == "crash" {
                 try await resumeInterrupted(work, &record)
             }
         case (.run, _) where hasBegun, (.resume, _) where hasBegun, (.abort, "aborted"), (.abort, "finished"): return
         default:
             _ = try await execute(work, &record)
-            // Starting or resuming the run fails if a child process of the previous agent process has just started the
-            // same run. In that case, wait for that run instead.
+            // The previous agent process may have left a child process that has just started the same run. The attempt
+            // above to start or resume the run then fails. In that case, wait for the child's run instead.
             guard [.run, .resume].contains(work.order.action), let after = try await status() else { return }
             if after.state == "running", after.marker != work.runBefore { try await resumeInterrupted(work, &record) }
         }
     }
 
-    /// Removes the unpacked files that came with orders (signed instructions), but only after the run has finished or
-    /// was aborted. A halted run may need the files again.
+    /// Removes the files that the agent has unpacked for a run. Does so only after the run has finished or was aborted.
+    /// A halted run may be resumed, and then needs the files again.
     func removeFilesIfRunEnded() async throws {
         guard let state = try await status()?.state, ["finished", "aborted"].contains(state) else { return }
         for name in try FileManager.default.contentsOfDirectory(atPath: folder) where name.hasPrefix("files-") {

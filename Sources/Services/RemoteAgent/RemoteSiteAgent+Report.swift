@@ -13,11 +13,11 @@ extension RemoteSiteAgent {
     /// creates a commit there.
     private static let commitInterval = Duration.seconds(1800)
 
-    /// Writes a status report to the outbox folder and delivers it. A report stays in the outbox until it is delivered,
-    /// so a network outage loses nothing.
+    /// Writes a status report to the outbox folder, and delivers the report. A report stays in the outbox until it is
+    /// delivered, so a network outage loses nothing.
     ///
-    /// The new report overwrites the previous report, unless the previous one has information that the receiver still
-    /// needs.
+    /// Normally the new report overwrites the previous report. The previous report is kept if the receiver still needs
+    /// some of its information.
     func sendReport(_ record: inout PersistedAgentState) async throws {
         let outbox = "\(folder)/outbox"
         try FileManager.default.createDirectory(atPath: outbox, withIntermediateDirectories: true)
@@ -83,10 +83,10 @@ extension RemoteSiteAgent {
         return report
     }
 
-    /// Converts the status of the last run to the form that the agent's report uses.
+    /// Converts the status of the last run to the format of the agent's report.
     ///
-    /// - Parameter pause: set if a user has paused a run that had already stopped, for example to wait for its next
-    ///   maintenance window. The run's own status does not show such a pause.
+    /// - Parameter pause: a user's request to pause a run that had already stopped. For example, the run was waiting
+    ///   for its next maintenance window. The run's own status does not show such a pause.
     private static func runReport(
         _ status: EvenkeelSubprocessRunner.RunStatusOutput,
         pause: UnattendedMaintenanceState.PendingPauseRequest?
@@ -121,7 +121,7 @@ extension RemoteSiteAgent {
         let file = "\(outbox)/\(Self.paddedNumber(report))\(RemoteSiteReportFolder.snapshotSuffix)"
         let arguments = ["snapshot", "--file", file] + names + program.clusterOptions
         if let failure = try await program.run(arguments).failure {
-            // The agent is shutting down. The next agent process takes the snapshot.
+            // The agent is shutting down, so leave the cluster snapshot to the next agent process.
             if Task.isCancelled { return }
             record.addFailure("snapshot", failure)
         }

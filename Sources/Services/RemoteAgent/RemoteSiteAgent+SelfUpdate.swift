@@ -6,8 +6,8 @@ extension RemoteSiteAgent {
     /// Installs the new Evenkeel executable that came with an order (a signed instruction for the agent). The new
     /// executable then validates and executes the order itself.
     ///
-    /// - Returns: true if another executable is in use now.
-    /// - Throws: ``WorkOrderRejectedError`` if the new executable fails its test, in which it must start and send a
+    /// - Returns: true if the agent has switched to the new executable.
+    /// - Throws: ``WorkOrderRejectedError`` if the new executable fails its test. To pass, it must start and send a
     ///   report.
     func installProgram(of verified: VerifiedWorkOrder, _ record: inout PersistedAgentState) async throws -> Bool {
         guard verified.order.action == .run, let file = verified.order.program, !program.isInUse(file) else {
@@ -15,8 +15,8 @@ extension RemoteSiteAgent {
         }
         guard let bundle = verified.incoming.bundle else { throw Self.missingProgramError }
         try await bundle.fetch().unpack([(file, program.executablePath(of: file.sha256))])
-        // Save the agent's state before the new executable starts. The new executable reads the state file, so its
-        // report can list the orders (signed instructions) that were rejected so far.
+        // Save the agent's state first, because the new executable builds its report from the state file. That report
+        // must list the orders (signed instructions) that the agent has rejected so far.
         try record.write(to: recordFile)
         do { try await selfUpdate(by: file, of: verified.order, &record) } catch let error as UserError {
             throw WorkOrderRejectedError("\(error)")
@@ -29,15 +29,15 @@ extension RemoteSiteAgent {
         isTemporary: true
     )
 
-    /// Tests a new Evenkeel executable, and switches to it only if it writes a status report in the test. The old
-    /// executable stays in use during the test, so no rollback is needed.
+    /// Tests a new Evenkeel executable, and switches to it if the test passes. To pass, the new executable must write a
+    /// status report. The old executable stays in use during the test, so no rollback is needed.
     ///
     /// - Throws: `UserError` if the test fails and the old executable stays in use.
     func selfUpdate(by file: WorkOrderAttachment, of order: WorkOrder, _ record: inout PersistedAgentState) async throws
     {
         let program = self.program
-        // Nothing to do if the new executable is already selected. That happens if an earlier agent process switched to
-        // it, but was killed before it recorded the update as finished.
+        // An earlier agent process may have switched to the new executable, and been killed before it recorded the
+        // update. In that case, the new executable is already selected, and there is nothing to do.
         if program.selfUpdate.selectedDigest == file.sha256 { return }
         let path = program.executablePath(of: file.sha256)
         let limit = Duration.seconds(order.trialSeconds ?? WorkOrder.defaultTrialSeconds)

@@ -8,13 +8,14 @@ import Support
 /// Runs scheduled maintenance from a standing order: a signed instruction for the agent that stays in effect until it
 /// is revoked.
 extension RemoteSiteAgent {
-    /// The file with the standing order (the order for recurring maintenance) and its signatures. The signatures are
-    /// verified again at each poll. So a signature stops counting when its signer is removed from the allowed signers.
+    /// The file with the standing order, which is a signed instruction to run recurring maintenance. The agent verifies
+    /// the signatures again at each poll. So a signature is no longer accepted after its signer is removed from the
+    /// allowed signers.
     private var standingOrderFile: String { "\(folder)/standing.order" }
     private func pendingStandingOrderFile(_ serial: Int) -> String { "\(folder)/standing-\(serial).order" }
 
-    /// Validates an order (a signed instruction) for recurring maintenance, and saves its signed text in a file for
-    /// later activation. Called before the agent accepts the order.
+    /// Validates a standing order: a signed instruction to run recurring maintenance. Saves the order's text in a file,
+    /// so that the order can be activated later. Called before the agent accepts the order.
     ///
     /// - Throws: ``WorkOrderRejectedError`` if this agent cannot execute the order.
     func savePendingStandingOrder(_ verified: VerifiedWorkOrder) throws {
@@ -33,8 +34,8 @@ extension RemoteSiteAgent {
     /// order of this kind.
     func activate(standing order: WorkOrder) throws {
         let draft = pendingStandingOrderFile(order.serial)
-        // `draft` is the file in which a new order for recurring maintenance waits for its activation. If the file is
-        // missing, the order has already been activated.
+        // A new order (signed instruction) for recurring maintenance is kept in the file `draft` until it is activated.
+        // If the file is missing, the order is already active.
         guard let text = FileManager.default.contents(atPath: draft) else { return }
         try AtomicFile.write(text, to: standingOrderFile)
         try FileManager.default.removeItem(atPath: draft)
@@ -62,8 +63,8 @@ extension RemoteSiteAgent {
         return (text, try text.read(WorkOrder.self))
     }
 
-    /// Returns the scheduled maintenances that an order (a signed instruction) sets up, each with its maintenance
-    /// windows. If the agent's local settings define maintenance windows, the order must not define any.
+    /// Returns the scheduled maintenances from a signed instruction (an order), each with its maintenance windows. The
+    /// windows may come from the order or from the agent's local settings, but not from both.
     private func schedule(_ standing: RecurringWorkOrder, order: Int) throws -> [ScheduledMaintenance] {
         let entries = try standing.writePlaybooks(to: "\(folder)/standing")
         let siteSettings = try maintenance.settings()
@@ -73,8 +74,8 @@ extension RemoteSiteAgent {
         return try siteSettings.schedule(entries, of: "its settings", order: order, from: time.now)
     }
 
-    /// The maintenances of the standing order (the order for recurring maintenance). Empty if the order has expired or
-    /// was revoked.
+    /// Returns the scheduled maintenances from the standing order, which is a signed instruction to run recurring
+    /// maintenance. Empty if the order has expired or was revoked.
     ///
     /// - Throws: ``WorkOrderRejectedError`` if too few of the order's signers are still allowed to sign.
     private func standingEntries() async throws -> [ScheduledMaintenance] {
@@ -90,8 +91,8 @@ extension RemoteSiteAgent {
         return try schedule(standing, order: order.serial)
     }
 
-    /// Runs the scheduled maintenances that are due. Call this even after the order for recurring maintenance was
-    /// revoked, because a run that it started may be unfinished.
+    /// Runs the scheduled maintenances that are due. Call this even after the recurring maintenance was revoked,
+    /// because one of its runs may still be unfinished.
     func maintain(_ record: inout PersistedAgentState) async throws {
         guard try standingSerial != nil || MaintenanceStateFiles(in: program.stateFolder).readRecord() != nil
         else { return }

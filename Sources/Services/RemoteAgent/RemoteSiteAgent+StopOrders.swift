@@ -4,8 +4,8 @@ import Execution
 import Rollout
 import Support
 
-/// While the agent is busy with a run, polls for orders (signed instructions) that pause or abort the run, or revoke
-/// recurring maintenance.
+/// Polls for stop orders while the agent is busy with a run. A stop order is a signed instruction to pause or abort the
+/// run, or to revoke recurring maintenance.
 extension RemoteSiteAgent {
     func withStopOrderPolling(
         _ record: inout PersistedAgentState,
@@ -36,7 +36,7 @@ extension RemoteSiteAgent {
             var (applied, lastReport) = (Set<String>(), time.now)
             while let next = try await nextResult(&group) {
                 if let result = next { return result }
-                // A network outage must not stop the run.
+                // Only log a failure to fetch the agent's instructions, because a network outage must not stop the run.
                 let files = await tryOrLog { try await transport.orders() }
                 await applyStopOrders(in: files ?? [], except: &applied, &record)
                 if time.now.since(lastReport) >= settings.pollInterval {
@@ -59,8 +59,9 @@ extension RemoteSiteAgent {
         }
     }
 
-    /// Returns the orders (signed instructions) among `files` that pause or abort a run, or revoke recurring
-    /// maintenance. Includes only orders that are valid, have enough signatures and are not yet executed.
+    /// Returns the stop orders among `files`. A stop order is a signed instruction to pause or abort a run, or to
+    /// revoke recurring maintenance. Includes only orders that are valid, have enough signatures and are not yet
+    /// executed.
     func stopOrders(
         among files: [UnverifiedWorkOrder],
         _ record: PersistedAgentState
@@ -79,9 +80,9 @@ extension RemoteSiteAgent {
         return found
     }
 
-    /// Immediately applies the orders (signed instructions) that pause or abort a run, or revoke recurring maintenance.
-    /// The agent records these orders as accepted only later, after the run has halted. An error in this method does
-    /// not end the run.
+    /// Applies stop orders at once. A stop order is a signed instruction to pause or abort a run, or to revoke
+    /// recurring maintenance. The agent records these orders as accepted only later, after the run has halted. An error
+    /// in this method does not end the run.
     ///
     /// - Parameter applied: the digests of the orders that were already applied during the current work.
     private func applyStopOrders(
@@ -97,16 +98,16 @@ extension RemoteSiteAgent {
         }
     }
 
-    /// Applies an order (a signed instruction) to pause, abort or revoke maintenance, as far as that is possible
-    /// without cluster access. Safe to repeat.
+    /// Applies a signed instruction (an order) to pause, abort or revoke maintenance. Does only the part that needs no
+    /// cluster access. Safe to repeat.
     ///
     /// - Returns: true if the order took effect.
     func stopWork(by order: WorkOrder, _ record: inout PersistedAgentState) async throws -> Bool {
         guard order.action == .revoke else { return try await pause(by: order).failure == nil }
         try revokeStandingOrder(by: order, &record)
-        // The recurring maintenance was revoked, so its run must stop. If the maintenance scheduler is executing the
-        // run, the scheduler stops it within seconds. But the scheduler does not supervise a run that a signed order or
-        // a user has resumed. Such a run must be paused here.
+        // The recurring maintenance was revoked, so its run must stop. Normally the maintenance scheduler supervises
+        // the run, and stops it within seconds. But a user or a signed instruction may have resumed the run without the
+        // scheduler. Pause such a run here.
         guard record.work != nil, let status = try await status(), status.state == "running", status.terms?.order != nil
         else { return true }
         return try await pause(by: order).failure == nil
@@ -121,8 +122,8 @@ extension RemoteSiteAgent {
             ["pause", "--by", requester] + (waits ? ["--wait"] : []) + program.stateOptions
         )
         if result.failure == nil { return result }
-        // The pause command failed because the run has already stopped. Treat that as success, because the run stays
-        // stopped until a signed order or a user resumes it.
+        // The pause command has failed because the run had already stopped. Treat this as success: the run stays
+        // stopped until a user or a signed instruction resumes it.
         if try await status()?.stoppedBy != nil { return EvenkeelSubprocessRunner.CommandResult(output: "") }
         guard standingSerial != nil else { return result }
         // No run is active, but the maintenance scheduler may be about to start one. Leave a pause request for the

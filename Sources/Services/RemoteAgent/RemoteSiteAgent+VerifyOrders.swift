@@ -24,8 +24,9 @@ struct VerifiedWorkOrder {
 }
 
 extension RemoteSiteAgent {
-    /// Returns the new orders (instructions for the agent) that have enough signatures, sorted by serial number. Orders
-    /// that the agent has already processed remain in the source folder or repository, so this method skips them.
+    /// Returns the new orders (instructions for the agent) that have enough signatures, sorted by serial number. The
+    /// source folder or repository also contains old orders that the agent has already processed. This method skips
+    /// them.
     func verifiedOrders(
         _ files: [UnverifiedWorkOrder],
         _ record: inout PersistedAgentState
@@ -36,7 +37,8 @@ extension RemoteSiteAgent {
             do {
                 let text = try SignedDocument(fileContents: file.text)
                 let signers = try await signers(of: text)
-                // Do not parse the order before at least one signature is verified.
+                // An order (an instruction for the agent) is untrusted input. Do not parse it before at least one of
+                // its signatures is verified.
                 guard !signers.isEmpty else {
                     throw WorkOrderRejectedError(
                         "0 of \(settings.approvals) people have signed it\(WorkOrderSignatures.unknownSignersHint(of: text))"

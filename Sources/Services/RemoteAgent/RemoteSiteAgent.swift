@@ -2,8 +2,8 @@ package import Config
 import Foundation
 package import Support
 
-/// The agent at a closed site (a site that accepts no connections from outside). It fetches and executes orders, which
-/// are signed instructions such as "run this plan", and sends reports back.
+/// The Evenkeel agent for a site that accepts no connections from outside. The agent fetches signed instructions
+/// (orders), such as "run this plan". It executes the orders, and sends reports back.
 ///
 /// The agent may be killed at any time. So it saves each action in its state file before it acts, and every action is
 /// safe to repeat.
@@ -92,8 +92,8 @@ package struct RemoteSiteAgent: Sendable {
             return false
         }
         note("evenkeel: \(verified.summary)")
-        // Mark the signed order as used before executing it. So the same order cannot be replayed, even after a
-        // failure.
+        // Record the order (a signed instruction) as accepted before executing it. The agent then never executes the
+        // same order again, even after a failure.
         record.markAccepted(order, verified.text)
         record.latestSeenTime = max(record.latestSeenTime, time.now)
         let work = PersistedAgentState.ActiveWorkOrder(name: name, order: order, runBefore: try await status()?.marker)
@@ -105,8 +105,8 @@ package struct RemoteSiteAgent: Sendable {
     }
 
     /// Handles an order (a signed instruction) while the cluster is unreachable. Pause, abort and revoke orders take
-    /// effect immediately. Other orders are postponed: an order can be executed only once, and an attempt without the
-    /// cluster would waste it.
+    /// effect immediately. Other orders are postponed until the cluster is back. They would fail now, and each order
+    /// gets only one attempt.
     private func processWithoutCluster(
         _ verified: VerifiedWorkOrder,
         _ record: inout PersistedAgentState
@@ -118,9 +118,9 @@ package struct RemoteSiteAgent: Sendable {
         return false
     }
 
-    /// Rejects all orders (signed instructions) that already exist at the agent's first poll. An earlier agent may have
-    /// executed them before its state file was lost. The exception is an order that revokes the active recurring
-    /// maintenance.
+    /// Rejects the orders (signed instructions) that already exist at the agent's first poll. An earlier agent may have
+    /// executed them, and then lost its state file. Only one kind of order is kept: an order to revoke the active
+    /// recurring maintenance.
     private func rejectOrdersOlderThanAgent(_ orders: inout [VerifiedWorkOrder], _ record: inout PersistedAgentState) {
         record.serial = orders.map(\.order.serial).max() ?? 0
         (record.lastStartSerial, record.isNew) = (record.serial + 1, nil)
@@ -135,8 +135,9 @@ package struct RemoteSiteAgent: Sendable {
         orders = orders.filter(revokes)
     }
 
-    /// Rejects an order (a signed instruction) to start or resume a run, if a later order to pause or abort was fetched
-    /// with it. So no node is drained needlessly.
+    /// Rejects orders (signed instructions) that a later order cancels. One poll may fetch an order to start or resume
+    /// a run, and also a later order to pause or abort. The first order is then rejected, so that no node is drained
+    /// needlessly.
     private func rejectStoppedOrders(_ orders: inout [VerifiedWorkOrder], _ record: inout PersistedAgentState) {
         let valid = orders.map(\.order).filter { order in
             tryOrLog { try order.validate(validationContext(record)) } != nil
@@ -172,20 +173,21 @@ package struct RemoteSiteAgent: Sendable {
     func sendHeartbeat() async { await maintenance.sendHeartbeat(of: "evenkeel agent", at: time.now) }
 
     /// Makes the agent accept the current system time as correct. Normally, the agent distrusts a clock that has gone
-    /// backwards. So a user must request this after setting back a clock that was ahead.
+    /// backwards. But the clock may have been ahead, and a user may have corrected it. The user must then request this
+    /// call.
     package func trustClock() throws {
         var record = try PersistedAgentState.read(from: recordFile)
         record.latestSeenTime = time.now
         try record.write(to: recordFile)
     }
 
-    /// The test that a new executable must pass during a self-update. The new executable fetches the agent's orders
-    /// (signed instructions) and sends a report. The old executable waits for that report.
+    /// Runs the test of a new Evenkeel executable during a self-update. The new executable calls this method, fetches
+    /// the agent's signed instructions, and sends a report. The old executable waits for that report.
     package func runTrial() async throws {
         var record = try PersistedAgentState.read(from: recordFile)
         _ = try await transport.orders()
-        // Forget the last report, so that the next report gets a new number. During a self-update, the new executable
-        // passes its test only if the report number has increased.
+        // During a self-update, the new executable passes its test only if the report number increases. Forget the last
+        // report, so that the next report gets a new number.
         record.lastReportDigests = nil
         try await sendReport(&record)
     }

@@ -1,6 +1,7 @@
 package import ClusterModel
 
-/// The status report that the agent sends from a closed site (a site that accepts no connections from outside).
+/// The status report of `evenkeel agent`. The agent sends the report out of a site that accepts no connections from
+/// outside.
 package struct RemoteSiteReport: Hashable, Sendable, Codable {
     package struct WorkOrderFailure: Hashable, Sendable, Codable {
         package var order: String
@@ -18,8 +19,8 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
         package var nodesTotal: Int
         /// The number of nodes that the run has cordoned and not yet uncordoned. Nil in reports of older versions.
         package var nodesCordoned: Int?
-        /// The reason why the run has stopped: `window`, `service`, `crash`, `person` or `failure`. `window` refers to
-        /// the maintenance window. `service` means that the long-running Evenkeel process that started the run was
+        /// The reason why the run has stopped: `window`, `service`, `crash`, `person` or `failure`. With `window`, the
+        /// run waits for the next maintenance window. With `service`, the run's parent process, such as the agent, was
         /// stopped.
         package var stoppedBy: String?
         /// The name of the scheduled maintenance that started the run.
@@ -47,7 +48,7 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
         /// The availability of all workloads together, from 0 to 1. Nil if nothing was observed.
         package var availability: Double?
         package var objectives: [SLOResult]
-        /// The fraction of the reported period in which availability was measured, from 0 to 1. Nil in reports of older
+        /// The fraction of the reported period that has availability measurements, from 0 to 1. Nil in reports of older
         /// versions.
         package var coverage: Double?
 
@@ -88,9 +89,11 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
     package var serial: Int
     /// The serial number of the active order (a signed instruction) for recurring maintenance. Nil if there is none.
     package var standingOrderSerial: Int?
-    /// When the order (a signed instruction) for recurring maintenance expires or has expired. Nil if it never expires.
+    /// The expiry time of the standing order, which is a signed instruction to run recurring maintenance. The time may
+    /// be in the past. Nil if the order never expires.
     package var standingOrderExpiry: Instant?
-    /// Set if the last order (a signed instruction) for recurring maintenance was revoked.
+    /// Describes the cancellation of the recurring maintenance by a signed `revoke` instruction. Nil if the last
+    /// recurring maintenance was not revoked.
     package var revocation: WorkOrderRevocation?
     /// The status of the scheduled maintenances. Nil if the agent has never run a scheduled maintenance.
     package var maintenance: MaintenanceStatusReport?

@@ -4,10 +4,11 @@ import Support
 
 /// Loads site reports from a folder, in which each is stored as `SITE/NUMBER.json`.
 package struct RemoteSiteReportFolder {
-    /// The loaded reports that count as authentic, unsorted. If signatures are checked, each report is signed by the
-    /// site that it describes.
+    /// The loaded reports that are trusted, unsorted. If signature checks are on, a report is trusted only with the
+    /// signature of its own site (remote location).
     package private(set) var reports: [RemoteSiteReport] = []
-    /// The sites whose last report lacks the site's own signature. Maps each site name to the path of that report.
+    /// The sites (remote locations with an agent) whose last report is not signed with the site's key. Maps each site
+    /// name to the path of that report.
     package private(set) var unsigned: [String: String] = [:]
 
     static let snapshotSuffix = "-snapshot.json.gz"
@@ -28,17 +29,19 @@ package struct RemoteSiteReportFolder {
     /// The newest report. Nil if there is none.
     package func latest(now: Instant) -> RemoteSiteReport? { Self.sortedByTime(reports, now: now).last }
 
-    /// The files of a site's anonymous snapshots, the newest first.
+    /// The files with the anonymized cluster snapshots that one remote agent has sent, the newest first.
     package static func snapshots(in folder: String) -> [String] {
         paths(in: folder).filter { $0.hasSuffix(snapshotSuffix) }.reversed()
     }
 
-    /// Sorts the reports of one site by time, not by number: an agent that has lost its state counts from 1 again.
+    /// Sorts the reports of one remote agent by time. The report numbers cannot be used: if an agent loses its state,
+    /// it counts from 1 again.
     static func sortedByTime(_ reports: [RemoteSiteReport], now: Instant) -> [RemoteSiteReport] {
         reports.sorted { sortKey(of: $0, now: now) < sortKey(of: $1, now: now) }
     }
 
-    /// A report with a time in the future sorts as the oldest, because the site's clock was wrong when it was written.
+    /// The key for sorting reports by time. A time in the future means that the agent's clock was wrong. Such a report
+    /// sorts as the oldest.
     private static func sortKey(of report: RemoteSiteReport, now: Instant) -> (Instant, Int) {
         (report.at > now + .seconds(300) ? Instant(milliseconds: 0) : report.at, report.number)
     }

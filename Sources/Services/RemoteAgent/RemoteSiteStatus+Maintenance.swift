@@ -1,10 +1,11 @@
 import ClusterModel
 import Execution
 
-/// Adds the state of the site's recurring maintenance, and the results of its maintenance windows, from the site's last
-/// report.
+/// Adds the state of recurring maintenance, and the results of its maintenance windows, to the status of a remote site.
+/// The data comes from the last report of the site's agent.
 extension RemoteSiteStatus {
-    /// The status shows a problem after this many maintenance windows in a row in which no node was finished.
+    /// A maintenance window has made no progress if no node was finished in it. After this many such windows in a row,
+    /// the status shows a problem.
     private static let maxWindowsWithoutProgress = 2
 
     mutating func addStandingOrder(of report: RemoteSiteReport, now: Instant) {
@@ -33,7 +34,8 @@ extension RemoteSiteStatus {
             let text = "\(entry.name): its window is open, but \(reason)"
             if entry.isPaused || report.run?.state == "running" { waiting.append(text) } else { problems.append(text) }
         }
-        // Skip a failure that is already listed, such as a fetch error or an unreachable cluster.
+        // Do not list the same problem twice. A fetch error or an unreachable cluster is already in the list of
+        // problems.
         if let failure = maintenance.failure, report.fetchError == nil, report.clusterError == nil,
             !maintenance.entries.contains(where: { $0.blockedReason == failure })
         {

@@ -22,8 +22,8 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
     package var certificateDaysLeft: Int?
     /// The most recent runs, newest first.
     package var runs: [RemoteSiteReport.Run]
-    /// What the site's agent is waiting for, as text lines. Lists the orders (instructions) that need more signatures,
-    /// and the reason why the current run waits.
+    /// What the site's agent is waiting for, as text lines. Lists the instructions (orders) that need more signatures.
+    /// Also gives the reason why the current run is waiting.
     package var waiting: [String]
     /// Problems that need a person, the most severe first.
     package var problems: [String]
@@ -32,7 +32,7 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
     /// The findings of the last cluster health check that the agent was asked to run.
     package var findings: [String]?
 
-    /// A site without a report for this long counts as silent.
+    /// A remote site counts as silent if its agent has sent no report for this long.
     private static let silenceThreshold = Duration.seconds(2 * 3600)
     private static let maxShownRuns = 5
     /// Warn when the certificate expires within this many days. `evenkeel doctor` uses the same threshold.
@@ -64,8 +64,8 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
             )
             problems.append("workloads were available for \(actual) of the time, and the objective is \(target)")
         }
-        // List an order (a signed instruction) as a problem only if it was rejected after the last accepted order.
-        // Earlier rejections no longer matter. Orders that only need more signatures are not problems either.
+        // List a rejected order (an instruction for the agent) as a problem. Skip the rejections from before the last
+        // accepted order, because they no longer matter. Also skip orders that only need more signatures.
         let unsigned = Set((last.unsigned ?? []).map(\.order))
         var seen: Set<String> = []
         for failure in reports.filter({ $0.serial == last.serial }).reversed().flatMap({ $0.failures.reversed() })
@@ -139,7 +139,8 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
 }
 
 extension RemoteSiteStatus {
-    /// A word for the site's overall state, and the display style of that word. All output formats use both.
+    /// One word for the overall state of the remote site, and the display style of that word. All output formats use
+    /// the same word and style.
     var state: (word: String, style: String) {
         problems.isEmpty ? waiting.isEmpty ? ("good", "good") : ("waits", "warn") : ("needs you", "bad")
     }
@@ -162,14 +163,15 @@ extension RemoteSiteReport.Run {
 }
 
 extension RemoteSiteReport.AvailabilitySummary {
-    /// The availability as a percentage, or "not known" if too little of the time was observed.
+    /// The availability as a percentage. The text is "not known" if the measurements cover too little of the reported
+    /// period.
     var availabilityText: String {
         guard let availability else { return "no data" }
         if let coverage, !MonitoringCoverageThreshold.isEnough(coverage) { return "not known" }
         return ReportNumberFormatter.percent(availability)
     }
 
-    /// True if no objective was missed.
+    /// True if no availability objective (SLO) was missed.
     var areObjectivesMet: Bool { objectives.allSatisfy { $0.isMet != false } }
 
     /// How many availability objectives are met, for example `2 of 3 kept`. Empty if there are no objectives.

@@ -1,16 +1,18 @@
 import Foundation
 import Support
 
-/// Manages a newer Evenkeel executable that the agent has received with an order (a signed instruction).
+/// Manages the self-update of the agent. The agent receives a newer Evenkeel executable together with a signed
+/// instruction.
 ///
-/// The executable that the user installed is never overwritten. At startup, the installed executable hands control to
-/// the received one. It does not do so if the received file is missing, or if the user has since installed another
-/// version.
+/// The executable that the user installed is never overwritten. Instead, it starts the received executable at each
+/// startup. There are two exceptions: the received file is missing, or the user has installed another version since the
+/// update.
 package struct SelfUpdate: Sendable {
-    /// Records which of the Evenkeel executables that the agent has received for a self-update is in use.
+    /// Records which executable the agent should use. The agent may have received several Evenkeel executables through
+    /// self-updates.
     private struct SelectedExecutable: Codable {
         var sha256: String
-        /// The version of Evenkeel that the user had installed when the self-update selected a newer executable.
+        /// The version of the user-installed Evenkeel executable at the time of the self-update.
         var installed: String
     }
 
@@ -43,18 +45,19 @@ package struct SelfUpdate: Sendable {
         }
     }
 
-    /// The digest of the executable from a self-update that is to be used at the next start. Nil if the executable that
-    /// the user installed is to be used.
+    /// The digest of the executable that a self-update has selected for the agent's next start. Nil if the agent should
+    /// start the user-installed executable.
     var selectedDigest: String? { selection.flatMap { $0.installed == installedVersion ? $0.sha256 : nil } }
 
-    /// Selects this executable for all future starts. The change is atomic, even if the power fails.
+    /// Selects the Evenkeel executable with this digest for all future starts of the agent. The change is atomic, even
+    /// if the power fails.
     func select(_ digest: String) throws {
         try AtomicFile.write(
             try JSONEncoder().encode(SelectedExecutable(sha256: digest, installed: installedVersion)),
             to: selectionFile
         )
-        // Delete all other executables, but keep the one that this process runs. The process needs that file until it
-        // exits.
+        // Delete the executables of earlier self-updates. Keep the newly selected executable. Also keep the executable
+        // of this process, because the process needs that file until it exits.
         let kept = [digest, runningDigest, URL(fileURLWithPath: selectionFile).lastPathComponent]
         for name in try FileManager.default.contentsOfDirectory(atPath: folder) where !kept.contains(name) {
             tryOrLog { try FileManager.default.removeItem(atPath: "\(folder)/\(name)") }

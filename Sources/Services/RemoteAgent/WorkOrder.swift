@@ -1,8 +1,8 @@
 package import ClusterModel
 import Foundation
 
-/// An instruction for the Evenkeel agent at a closed site (a site that accepts no connections from outside). The order
-/// is written and signed outside the site.
+/// An instruction (an order) for `evenkeel agent`. The agent runs at a site that accepts no connections from outside.
+/// People write and sign the order elsewhere, and the agent fetches it.
 package struct WorkOrder: Hashable, Sendable, Codable {
     package enum Action: String, Hashable, Sendable, Codable, CaseIterable {
         /// Executes the plan.
@@ -19,7 +19,7 @@ package struct WorkOrder: Hashable, Sendable, Codable {
         case revoke
 
         /// True for an order (signed instruction) to pause, abort or revoke. Such an order starts no work, so the agent
-        /// executes it even if it arrives late.
+        /// executes it even after its expiry time.
         package var isStopOrder: Bool { stopsRun || self == .revoke }
 
         var stopsRun: Bool { self == .pause || self == .abort }
@@ -35,8 +35,8 @@ package struct WorkOrder: Hashable, Sendable, Codable {
     /// the same number twice, except for pause, abort and revoke orders.
     package var serial: Int
     package var action: Action
-    /// The ID of the cluster for which this order is meant. The reports of the cluster's agent show this ID as
-    /// `identity`.
+    /// The ID of the target cluster of this order (signed instruction). The reports of the cluster's agent show this ID
+    /// in their field `identity`.
     package var cluster: String
     /// The agent accepts this order (signed instruction) only between `notBefore` and `notAfter`. Pause, abort and
     /// revoke orders do not expire.
@@ -51,8 +51,8 @@ package struct WorkOrder: Hashable, Sendable, Codable {
     /// The files that come with the order. For the action `run`, these are the files that the playbook uploads. For
     /// `renew` (a self-update of the agent), this is the new executable. Nil if there are none.
     package var files: [WorkOrderAttachment]?
-    /// The Evenkeel executable that must execute the plan. It is included in case the agent has another Evenkeel
-    /// version. Set only if the action is `run`.
+    /// The Evenkeel executable that must execute the plan. The order includes this file, because the agent may have
+    /// another Evenkeel version. Set only if the action is `run`.
     package var program: WorkOrderAttachment?
     /// For a self-update of the agent: the time limit, in seconds, for the new executable to send its first report. If
     /// no report is sent in time, the agent keeps the old executable.
@@ -75,11 +75,12 @@ package struct WorkOrder: Hashable, Sendable, Codable {
         self.files = files
     }
 
-    /// The `apiVersion` of orders that have the field `until`. Older agents do not know `until`, and would repeat the
-    /// maintenance forever. The new `apiVersion` makes them reject the order.
+    /// The `apiVersion` of orders (signed instructions) that set an end time for recurring maintenance, in the field
+    /// `until`. Older agents do not know that field, and would repeat the maintenance forever. The new `apiVersion`
+    /// makes them reject the order.
     fileprivate static let versionWithEnd = "evenkeel/v2"
 
-    /// Sets the time at which the recurring maintenance of a `maintain` order ends.
+    /// Sets the end time of the recurring maintenance that this `maintain` order requests.
     package mutating func setExpiry(at moment: Instant) {
         (until, notAfter, apiVersion) = (moment, min(notAfter, moment), Self.versionWithEnd)
     }
@@ -95,7 +96,8 @@ package struct WorkOrder: Hashable, Sendable, Codable {
 /// The reason why the agent rejects an order (a signed instruction), in one line.
 package struct WorkOrderRejectedError: Error, Hashable, Sendable, CustomStringConvertible {
     package var description: String
-    /// True if the same order may be accepted later.
+    /// True if the reason for the rejection may go away, so that the agent may accept the same order (signed
+    /// instruction) later.
     package var isTemporary: Bool
 
     package init(_ description: String, isTemporary: Bool = false) {
@@ -130,8 +132,8 @@ extension WorkOrder {
     /// All files that come with the order.
     package var allFiles: [WorkOrderAttachment] { (files ?? []) + [program].compactMap { $0 } }
 
-    /// How far the agent's clock may be behind the latest time that the agent has seen before. If the clock is further
-    /// behind, the agent treats the clock as wrong.
+    /// How far the agent's clock may go backwards. The agent remembers the latest time that it has seen. If the clock
+    /// is behind that time by more than this tolerance, the agent treats the clock as wrong.
     private static let clockTolerance = Duration.seconds(300)
 
     /// Checks that the agent may accept this order (signed instruction). For pause, abort and revoke orders, the serial

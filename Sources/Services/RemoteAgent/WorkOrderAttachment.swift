@@ -4,7 +4,7 @@ import Support
 
 /// A file that comes with an order (a signed instruction for the agent). The file is identified by its digest and size.
 package struct WorkOrderAttachment: Hashable, Sendable, Codable {
-    /// The path as in the plan: absolute, or relative to the playbook's folder.
+    /// The file's path as it is written in the plan: absolute, or relative to the playbook's folder.
     package var path: String
     /// The digest in lower-case hexadecimal digits.
     package var sha256: String

@@ -20,7 +20,7 @@ package struct WorkOrderBundle: Sendable {
 
     /// Writes an order (a signed instruction for the agent) and its files into the archive.
     ///
-    /// - Parameter places: the local path of each file.
+    /// - Parameter localPaths: the local path of each file.
     /// - Throws: `UserError` if a file has changed since the order was signed.
     package func write(_ order: Data, _ localPaths: [(file: WorkOrderAttachment, place: String)]) throws {
         let unwritable = UserError("\(path): cannot be written: name another --file")
@@ -64,7 +64,7 @@ package struct WorkOrderBundle: Sendable {
     /// Extracts the files from the archive. Skips a file that already exists at its target path with the right content.
     /// A file with a wrong digest is never put at its target path.
     ///
-    /// - Parameter places: the target path of each file.
+    /// - Parameter localPaths: the target path of each file.
     func unpack(_ localPaths: [(file: WorkOrderAttachment, place: String)]) throws {
         defer { if isTemporaryCopy { tryOrLog { try FileManager.default.removeItem(atPath: path) } } }
         let missing = localPaths.filter { !$0.file.matchesFile(at: $0.place) }

@@ -60,9 +60,9 @@ package enum WorkOrderSignatures {
             "; signed with \(keys.joined(separator: ", ")), which is not among those who may sign, or for another text"
     }
 
-    /// A hint for the error message when an order (an instruction for the agent) has too few signatures. All people who
-    /// match one pattern in `allowed_signers`, such as `*@example.com`, count as one signer. The reason is that
-    /// `ssh-keygen` reports only the pattern.
+    /// Returns a hint for the error that an order (an instruction for the agent) has too few signatures.
+    /// `allowed_signers` may contain a pattern, such as `*@example.com`. `ssh-keygen` reports only the pattern, not the
+    /// person. So all people who match the pattern count as one signer.
     package static func patternSignerHint(about signers: [String]) -> String {
         guard let pattern = signers.first(where: { $0.contains("*") || $0.contains("?") }) else { return "" }
         return "; \(pattern) counts as one person: list each by name among those who may sign"
@@ -83,7 +83,8 @@ package enum WorkOrderSignatures {
             for name in names.output.split(whereSeparator: \.isNewline).map(String.init) where names.isDone {
                 let words = ["-Y", "verify", "-f", file, "-I", name, "-n", purpose.rawValue, "-s", signatureFile.path]
                 guard try await run(words, text.payload).isDone else { continue }
-                // One key counts as one person, even if it is listed under several names.
+                // Record only one name for each signing key. A key counts as one signer, even if `allowed_signers`
+                // lists it under several names.
                 found.insert(name)
                 break
             }

@@ -24,8 +24,8 @@ struct IncomingWorkOrderBundle: Sendable {
 protocol WorkOrderTransport: Sendable {
     /// Fetches all orders (signed instructions) from the configured source, such as a Git repository or a folder.
     func orders() async throws -> [UnverifiedWorkOrder]
-    /// Delivers a file to the destination for the agent's reports. `path` starts with the name of the folder that holds
-    /// this agent's reports.
+    /// Delivers a file to the destination for the agent's reports. Each agent has its own folder at the destination,
+    /// and `path` starts with that folder's name.
     func deliver(_ data: Data, as path: String) async throws
 }
 
@@ -98,8 +98,8 @@ struct FolderWorkOrderTransport: WorkOrderTransport {
             return UnverifiedWorkOrder(name: file.lastPathComponent, text: data)
         case "bundle":
             let bundle = WorkOrderBundle(path: file.path)
-            // Skip a bundle (an archive with an order and its files) that cannot be read yet, because it is still being
-            // copied. The next poll reads the bundle again.
+            // Skip a bundle that cannot be read yet, because it is still being copied. A bundle is an archive with a
+            // signed instruction and its files. The next poll reads the bundle again.
             guard let text = tryOrLog({ try bundle.orderText() }) else { return nil }
             return UnverifiedWorkOrder(
                 name: file.lastPathComponent,

@@ -16,8 +16,8 @@ extension AvailabilityHistory {
         relevantWorkloads(in: window).flatMap { workloads[$0]?.outages(in: window) ?? [] }
     }
 
-    /// Sums the outages and PDB violations that had already begun at `instant`. Each is counted with its full length,
-    /// including the time after `instant`.
+    /// Sums the durations of the outages and PDB violations that had already begun at the time `instant`. Each one is
+    /// counted with its full duration, including the part after `instant`.
     func preexistingDowntime(since instant: Instant, in window: TimeRange) -> SingleRunReport.PreexistingDowntime {
         var before = SingleRunReport.PreexistingDowntime(workloads: [], secondsBelowBudget: 0, secondsDown: 0)
         var down: [(length: Double, workload: String)] = []
@@ -33,8 +33,8 @@ extension AvailabilityHistory {
         return before
     }
 
-    /// Returns the workloads that belong in the run's report. Omits a workload that did not exist during the time range
-    /// `window`, unless the run itself has recorded that workload.
+    /// Returns the workloads for the run's report. A workload is included if it existed during the time range `window`,
+    /// or if the run itself has recorded it.
     private func relevantWorkloads(in window: TimeRange) -> [WorkloadID] {
         knownWorkloads.filter { id in
             let isSeen = workloads[id].map { runs[0].workloads[id] != nil || $0.isPresent(in: window) } ?? false

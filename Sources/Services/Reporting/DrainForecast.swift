@@ -7,16 +7,15 @@ package struct DrainForecast: Encodable, Sendable {
         /// The drain does not touch the pod.
         case stays
         case evicted
-        /// The pod is deleted regardless of its PDBs, because the user has allowed that with a waiver (an accepted
-        /// finding).
+        /// The pod is deleted regardless of its PDBs. The user has explicitly allowed this deletion with a waiver.
         case deleted
-        /// The pod is removed, and no controller recreates it. The user has allowed that with a waiver (an accepted
-        /// finding).
+        /// The pod is removed, and no controller recreates it. The user has explicitly accepted this loss with a
+        /// waiver.
         case lost
         /// The pod fits on no other node, and stays Pending until its own node is back.
         case waits
         case blocked
-        /// The pod is not evicted, because other pods block the drain.
+        /// The pod stays on the node, because other pods block the drain. No pod is evicted in that case.
         case held
     }
 
@@ -45,7 +44,8 @@ package struct DrainForecast: Encodable, Sendable {
     var rounds: Int
     var pods: [PodEntry]
     var findings: [FindingEntry]
-    /// The words that the orchestrator (such as Kubernetes or Docker Swarm) uses for pods, PDBs and cordons.
+    /// The orchestrator's own words for pods, PDBs and cordons, for use in messages. For example, Docker Swarm uses
+    /// other words than Kubernetes.
     private let wording: OrchestratorWording
 
     private enum CodingKeys: String, CodingKey {
@@ -209,8 +209,9 @@ extension DrainForecast {
         let blocked = pods.count { $0.fate == .blocked }
         if blocked > 0 { return "Nothing would be done: \(blocked) of \(pods.count) \(wording.pod)s cannot leave." }
         if findings.contains(where: { $0.severity == "obstacle" }) { return "Nothing would be done." }
-        // The summary mentions the number of eviction rounds (batches of evictions) only if some pods get a replacement
-        // on another node. A pod that fits on no other node gets no replacement until this node is back.
+        // The summary can say how many rounds (batches) of evictions the drain needs. Each round waits for the
+        // replacement pods of the previous round. So mention the rounds only if some pods get a replacement on another
+        // node. A pod that fits on no other node gets no replacement until this node is back.
         let isReplaced = pods.contains { [.evicted, .deleted].contains($0.fate) }
         let rounds =
             rounds > 1 && isReplaced ? " in \(rounds) rounds, each awaiting the replacements of the one before" : ""

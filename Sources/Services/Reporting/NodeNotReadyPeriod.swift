@@ -7,11 +7,12 @@ package struct NodeNotReadyPeriod: Hashable, Sendable, Codable {
     package var from: String
     /// The time when the node was Ready again. Nil if the run did not see the node Ready again.
     package var to: String?
-    /// How long the node was NotReady, in seconds. If `to` is nil, the time is counted up to the end of the run.
+    /// How long the node was NotReady, in seconds. If the node did not become Ready again, the time is counted until
+    /// the end of the run.
     package var seconds: Double
     /// The message of the node's Ready condition.
     package var message: String?
-    /// True if the playbook had begun on the node, and the node was still cordoned.
+    /// True if the node was NotReady during its maintenance: the playbook had begun, and the node was still cordoned.
     package var inMaintenance: Bool
 }
 
@@ -45,9 +46,9 @@ extension NodeNotReadyPeriod {
 }
 
 extension [NodeNotReadyPeriod] {
-    /// Returns a text that lists the nodes that were NotReady, each with its total NotReady time, the longest first. If
-    /// `inMaintenance` is true, only periods during a node's maintenance are counted, and otherwise only the other
-    /// periods. Nil if there are no such periods.
+    /// Returns a text that lists the nodes with their total NotReady time, the longest first. If `inMaintenance` is
+    /// true, only NotReady periods during a node's maintenance are included. Otherwise only periods outside its
+    /// maintenance are included. Nil if no period is included.
     func summary(inMaintenance: Bool) -> String? {
         let byNode = Dictionary(grouping: filter { $0.inMaintenance == inMaintenance }, by: \.node)
         if byNode.isEmpty { return nil }

@@ -17,7 +17,7 @@ struct NodeTimeline {
     struct OutOfServicePeriod {
         var interval: TimeRange
         var failed = false
-        /// True if the node was uncordoned, or has left the cluster permanently.
+        /// True if the out-of-service period has ended: the node was uncordoned, or has left the cluster permanently.
         var isOver = true
     }
 
@@ -35,14 +35,14 @@ struct NodeTimeline {
     private var part: (kind: Part, since: Instant)?
     private var failedIn = NodePhase.pending
     private var hasFailed = false
-    /// The time that counts as the start of the node's current playbook step. This is the earliest time at which the
-    /// step can have begun, such as the end of the previous step.
+    /// The assumed start time of the node's current playbook step. The earliest possible time is used, such as the end
+    /// of the previous step.
     private var stepSince: Instant?
     private var recoveringSince: Instant?
     /// The time of the run's last event about this node.
     private var lastEventAt: Instant?
-    /// The last time at which the node was known to be cordoned. Set only if the run later found the node uncordoned,
-    /// without knowing when that happened.
+    /// The last time when the node was known to be cordoned. Set only if the run later found the node uncordoned, and
+    /// the time of the uncordon is unknown.
     private var lastKnownCordonedAt: Instant?
     private var evictedPodUIDs: Set<String> = []
     private(set) var wasCordoned = false
@@ -57,8 +57,10 @@ struct NodeTimeline {
 
     /// Records that the node's wave starts.
     ///
-    /// A node can be in several waves, if it is upgraded more than once. It then goes through all phases again, and the
-    /// durations are added up. A resumed run starts its current wave a second time. In that case, a finished node stays
+    /// A node that is upgraded more than once is in several waves. It goes through all maintenance phases in each wave,
+    /// and the durations are added up.
+    ///
+    /// The same wave can also start twice, if the run is resumed. A node that has already finished this wave stays
     /// finished.
     mutating func admit(to wave: Int) {
         guard state == .pending || state == .recovered && wave != self.wave else { return }
@@ -66,21 +68,22 @@ struct NodeTimeline {
         state = .admitted
     }
 
-    /// Records that the workloads affected by the node's wave are as healthy again as before the wave.
+    /// Records that the workloads have recovered after the node's wave. They are now as healthy as before the wave.
     mutating func recover(at instant: Instant) {
-        // The end of a wave does not change nodes that were skipped, have failed or are still out of service.
+        // Mark the node as recovered only if it is back in service. A node keeps its state if it was skipped, has
+        // failed or is still out of service.
         if state == .returned { state = .recovered }
         closeRecovery(at: instant)
     }
 
-    /// Counts an evicted pod, once for each UID. Evictions after the node has recovered have another cause and are not
-    /// counted.
+    /// Counts a pod that was evicted from the node, once for each pod UID. Ignores evictions after the node's wave has
+    /// finished, because they are not part of the node's drain.
     mutating func recordEviction(_ uid: String) { if state != .recovered { evictedPodUIDs.insert(uid) } }
 
     mutating func reboot(at instant: Instant) { enter(.reboot, state, at: instant) }
 
-    /// Records that the node was found uncordoned. The time of the uncordon is unknown, so the last event about the
-    /// node is used.
+    /// Records that the node was found uncordoned. The real time of the uncordon is unknown. The time of the run's last
+    /// event about the node is used instead.
     mutating func markFoundUncordoned() { lastKnownCordonedAt = lastEventAt }
 
     mutating func touch(at instant: Instant) { lastEventAt = instant }

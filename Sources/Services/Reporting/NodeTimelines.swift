@@ -63,9 +63,9 @@ struct NodeTimelines {
         case .replanned(_, let waves): renumber(waves)
         case .waveFinished(let wave):
             wavesDone = wave
-            // The wave is finished, so mark all nodes that are back in service as recovered. Do not limit this to the
-            // nodes of this wave. If the run has replanned its remaining waves, nodes that were maintained earlier must
-            // be marked too.
+            // The wave is finished, so mark all nodes that are back in service as recovered. Include the nodes outside
+            // this wave. After the run has replanned its waves, a node that is already done may no longer be in the
+            // current wave.
             updateAll { $0.recover(at: instant) }
         case .cordoned(let node): updateNode(node) { $0.cordon(at: instant) }
         case .drained(let node), .evacuated(let node): updateNode(node) { $0.drained(at: instant) }
@@ -100,9 +100,9 @@ struct NodeTimelines {
         updateNode(node) { $0.admit(to: present) }
     }
 
-    /// Assigns numbers to the new waves, after the run has replanned its remaining nodes. The first new wave gets the
-    /// number of the first unfinished wave that still has nodes. An unfinished wave can be empty, if all its nodes were
-    /// started earlier than planned.
+    /// Assigns numbers to the new waves, after the run has replanned its remaining nodes. The new waves replace the
+    /// unfinished old waves, and their numbers start at the first replaced wave. Empty old waves are ignored. A wave
+    /// becomes empty if all its nodes start earlier than planned.
     private mutating func renumber(_ waves: [PlannedWave]) {
         let open = self.waves.filter { $0.key > wavesDone && !$0.value.isEmpty }.keys
         let first = open.min() ?? wavesDone + 1

@@ -11,7 +11,7 @@ package struct PastRunDurations: Sendable {
     private var drainSeconds: [Double] = []
     private var recoverySeconds: [Double] = []
 
-    /// The minimum number of measurements from which a range of durations is estimated.
+    /// A range of durations is estimated only if there are at least this many measurements.
     package static let minSamples = 5
     private static let minSamplesPerNode = 2
 
@@ -49,12 +49,12 @@ package struct PastRunDurations: Sendable {
         return estimates
     }
 
-    /// How much a node's maintenance time varies between runs, as a range of factors. For example, a node that took 12
-    /// minutes once, and on average 10 minutes in its other runs, gives the factor 1.2. Nil if there are too few
-    /// measurements.
+    /// How much the maintenance time of a node varies between runs, as a range of factors. Example: a node took 12
+    /// minutes in one run, and on average 10 minutes in its other runs. This gives the factor 1.2. Nil if there are too
+    /// few measurements.
     ///
-    /// The factors of all nodes are combined, because two or three measurements of one node would give too narrow a
-    /// range.
+    /// The factors of all nodes are combined. One node has only two or three measurements, which would give too narrow
+    /// a range.
     private var relativeSpread: EstimatedDurationRange? {
         let shares = maintenanceSecondsByNode.values.flatMap { seconds in
             let (sum, others) = (seconds.reduce(0, +), Double(seconds.count - 1))

@@ -1,6 +1,6 @@
 import Rollout
 
-/// A line that a playbook step wrote for the report, with all nodes on which the step wrote it.
+/// A line of text that a playbook step wrote for the report. Also lists the nodes where the step wrote this line.
 package struct PlaybookStepReportNote: Hashable, Sendable, Codable {
     package var step: String
     package var text: String

@@ -33,7 +33,7 @@ package struct RunReportBuilder: Sendable {
         )
     }
 
-    /// Builds a `AvailabilityReport` whose period is exactly the time of this run.
+    /// Builds an `AvailabilityReport` that covers exactly the time of this run.
     ///
     /// - Parameter zone: the time zone in which times are shown.
     package func period(in zone: TimeZone) -> AvailabilityReport {

@@ -7,7 +7,8 @@ struct RunTimeSpan {
     var interval: TimeRange
     var state = SingleRunReport.Run.State.running
     var reason: String?
-    /// The start times of the pauses, in which no process executed the run. A pause lasts until the next health sample.
+    /// The start time of each pause. A pause is a time when no process executed the run. It lasts until the next health
+    /// sample.
     private(set) var pauses: [Instant] = []
     /// The time of the first health sample in the local journal. Set only if the run began on another computer. The
     /// earlier samples are then in that computer's journal.

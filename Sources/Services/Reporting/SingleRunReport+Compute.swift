@@ -6,13 +6,13 @@ package import Rollout
 extension SingleRunReport {
     /// Builds a run's report from its journal.
     ///
-    /// Intervals without an end are counted until `now` while the run is in progress, and otherwise until the run's
-    /// end.
+    /// Some intervals, such as an outage, may have no end yet. While the run is in progress, they are measured until
+    /// `now`. Otherwise they are measured until the run's end.
     ///
     /// - Parameters:
     ///   - watch: the records of `evenkeel watch` for the time of the run.
-    ///   - isActive: false if no process is executing the run. The run then counts as unobserved after its last journal
-    ///     entry.
+    ///   - isActive: false if no process is executing the run. The time after the last journal entry then counts as
+    ///     unobserved.
     package init(
         run: RunMetadata,
         plan: Plan,

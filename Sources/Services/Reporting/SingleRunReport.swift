@@ -26,12 +26,12 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
     /// MTTR: the mean length in seconds of the outages that ended during the run. An outage that began before the run
     /// is counted with its full length. Nil if no outage ended.
     package var mttr: Double?
-    /// The mean number of evictions per pod that the plan moves. Nil before the run has finished, or if it moves no
-    /// pod.
+    /// The average number of times that each moved pod was evicted. Nil before the run has finished, or if the plan
+    /// moves no pod.
     package var movesPerPod: Double?
-    /// The mean time in seconds for which a node was out of service. Nil if no node was.
+    /// The mean time that a node was out of service, in seconds. Nil if no node was taken out of service.
     package var nodeMeanTimeOut: Double?
-    /// The result of the rebalancing after the last wave, which moves pods to emptier nodes. Nil if the run did no
+    /// The result of rebalancing: after the last wave, the run can move pods to emptier nodes. Nil if the run did no
     /// rebalancing, or if the rebalancing has not ended.
     package var rebalance: RebalanceSummary?
     package var totals: Totals
@@ -43,7 +43,7 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
     package struct Run: Hashable, Sendable, Codable {
         package enum State: String, Hashable, Sendable, Codable, CaseIterable {
             case finished
-            /// The run stopped by itself.
+            /// The run stopped early by itself, without a request from the user.
             case halted
             case running
             /// The run's process ended without recording why, because of a kill, a crash or a power failure. The run
@@ -74,8 +74,8 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
         package var outOfService: Double
         /// Seconds from the cordon to the end of the drain.
         package var drain: Double
-        /// The seconds of the node's maintenance: from the end of the drain until the node passed its checks. Includes
-        /// `reboot` and `verify`.
+        /// The duration of the node's maintenance in seconds, from the end of the drain until the node passed its
+        /// checks. Includes the times in the properties `reboot` and `verify`.
         package var service: Double
         /// Seconds from the reboot command to the end of the playbook step that rebooted the node.
         package var reboot: Double
@@ -83,8 +83,8 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
         package var verify: Double
         /// Seconds from when the node passed its checks until it was uncordoned.
         package var `return`: Double
-        /// Seconds from the uncordon until the workloads affected by the wave were as healthy as before the wave. Not
-        /// included in `outOfService`.
+        /// The seconds that the wave's workloads needed to recover after the node's uncordon. They have recovered when
+        /// they are as healthy as before the wave. This time is not included in `outOfService`.
         package var recovery: Double
         /// The number of pods that were evicted from the node.
         package var evictions: Int

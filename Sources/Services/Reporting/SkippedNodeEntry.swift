@@ -9,8 +9,8 @@ package struct SkippedNodeEntry: Hashable, Sendable, Codable {
 }
 
 extension SkippedNodeEntry {
-    /// Returns the nodes that the plan skipped because of a blocking finding, followed by the nodes that the run
-    /// skipped. Nodes that are gone or already up to date are not included.
+    /// Returns all skipped nodes. First come the nodes that the plan skipped because of a blocking finding. Then come
+    /// the nodes that the run skipped. Nodes that are gone or already up to date are not included.
     package static func all(of plan: Plan, _ events: [RecordedEvent]) -> [SkippedNodeEntry] {
         let planned = Set(plan.nodes)
         var found: [SkippedNodeEntry] = []

@@ -44,7 +44,8 @@ extension HealthObservationDatabase: ProbeLog {
                 let counts = try rows.flatMap { try Self.resultCounts(of: $0[0], in: window, db) }
                 if spans.isEmpty, counts.isEmpty { return nil }
                 // Also load the last measured period before the requested time range. That period shows that the probe
-                // already existed. So missing measurements at the start of the range appear as a gap.
+                // already existed. If the range then starts without measurements, the report can show that time as
+                // unobserved.
                 let before = try rows.compactMap { try Self.lastSpan(of: $0[0], before: window.start, db) }
                 if !spans.isEmpty, let last = before.max(by: { $0.end < $1.end }) { spans.append([last]) }
                 let sum = counts.dropFirst().reduce(counts.first) { sum, next in sum.map { $0 + next } }
@@ -62,8 +63,9 @@ extension HealthObservationDatabase: ProbeLog {
         )
     }
 
-    /// Returns the up and down periods in the time range `window`, for one `session` (one continuous execution of a
-    /// probe). If a downtime lasts beyond the range, also returns the period after that downtime.
+    /// Returns the up and down periods of a probe in the time range `window`. `session` identifies one continuous
+    /// execution of the probe. If the last down period ends after the range, the period that follows it is returned
+    /// too.
     private static func spans(of session: Int64, in window: TimeRange, _ db: Database) throws -> [ProbeStatusPeriod] {
         let sql = """
             SELECT started, ended, up, lead FROM probe_spans WHERE session = ?1 AND ended >= ?2 AND started < coalesce(
@@ -85,8 +87,8 @@ extension HealthObservationDatabase: ProbeLog {
         return try Row.fetchOne(db, sql: sql, arguments: [session, instant.milliseconds]).map(ProbeStatusPeriod.init)
     }
 
-    /// Returns the counts of successful, failed and missed attempts of a probe. The counts are stored per period, and
-    /// only periods that begin in the time range `window` are returned.
+    /// Returns the counts of successful, failed and missed attempts of a probe. The counts are stored per time
+    /// interval. Only intervals that begin in the time range `window` are returned.
     private static func resultCounts(
         of session: Int64,
         in window: TimeRange,

@@ -13,9 +13,9 @@ extension HealthObservationDatabase {
             // If nothing was observed during the requested time range, do not use the observations before and after the
             // range either.
             let around = record.spans.isEmpty ? [] : all
-            // Also load the last observed period before the requested time range. The range may start with a time in
-            // which nothing was observed. The workloads and nodes from the earlier period are assumed to still exist in
-            // that time.
+            // Also load the last observed period before the requested time range, because the range may begin with
+            // unobserved time. That period shows which workloads and nodes existed. They are assumed to still exist
+            // during the unobserved time.
             let before = all.filter { !$0.isEmpty && $0.end <= window.start }.max { $0.end < $1.end }
             let near = record.spans.isEmpty ? [] : [before].compactMap(\.self) + record.spans
             let shared = all.overlaps
@@ -70,9 +70,9 @@ extension HealthObservationDatabase {
         return try Row.fetchAll(db, sql: sql, arguments: [subject]).map(HealthTimeline.DataPoint.init)
     }
 
-    /// Returns the health changes of one observed object in the time range `window`. Starts with the last healthy value
-    /// before the range, to show since when the object has been down or absent. An outage at the end of the range is
-    /// included until it ends.
+    /// Returns the health changes of one observed object, such as a workload, in the time range `window`. The result
+    /// starts with the last healthy value before the range. So it includes the beginning of an earlier outage or
+    /// absence. An outage at the end of the range is included until it ends.
     private static func steps(
         of subject: Int64,
         in window: TimeRange,

@@ -1,10 +1,10 @@
 import GRDB
 
-/// The SQLite file with the health data that a long-running process, such as `evenkeel watch`, records. The file is in
-/// the same folder as the journal.
+/// The SQLite file that stores health data from a long-running process, such as `evenkeel watch`. The file is in the
+/// same folder as the journal.
 ///
-/// The file is separate from the journal, so that writes to one never wait for the other. Either file can be deleted on
-/// its own.
+/// The health data and the journal are separate files, so a write to one file never blocks the other. Either file can
+/// be deleted on its own.
 package final class HealthObservationDatabase: Sendable {
     package let file: String
     let database: any DatabaseWriter

@@ -7,8 +7,9 @@ import ClusterModel
 /// later B sees 2, and later A sees 3 again. A stores no new row, so the merged history would wrongly stay at 2. The
 /// merger therefore adds an extra row at the time when A starts observing again.
 struct HealthObservationMerger {
-    /// The times at which either of the two merged computers started to observe the cluster, the earliest first. A
-    /// start is omitted if the other computer was already observing at that time, because both saw the same values.
+    /// The times when one of the two computers started to observe the cluster, the earliest first. A start is left out
+    /// if the other computer was observing at that time. Both computers then saw the same values, so the merge needs no
+    /// correction.
     private let begins: [(at: Instant, isKept: Bool)]
 
     /// Prepares the merge from the periods in which each of the two computers observed the cluster.
@@ -35,11 +36,12 @@ struct HealthObservationMerger {
         }
     }
 
-    /// True if no extra rows are needed for the merge, because only one of the two computers has observed anything.
+    /// True if the merge needs no extra rows. This is the case if only one of the two computers has observed the
+    /// cluster.
     var isEmpty: Bool { begins.isEmpty }
 
-    /// Returns the rows to add for one workload, node or other object when the histories of two computers are merged.
-    /// Each row gives the object's value at a time when one of the computers started observing.
+    /// Returns the extra rows that the merged history needs for one object, such as a workload or a node. Each row has
+    /// the object's health at a time when one of the two computers started observing.
     func extraRows(existing: HealthTimeline, imported: HealthTimeline) -> [HealthTimeline.DataPoint] {
         // If an existing row and an imported row have the same time, the existing row is kept.
         let common = HealthTimeline(imported.steps + existing.steps)

@@ -15,8 +15,8 @@ enum HealthObservationSchema {
         return migrator
     }
 
-    /// True if the first schema migration is applied. That is enough for reading. So a file from an older Evenkeel
-    /// release can be read without applying the later migrations.
+    /// True if the file can be read, which needs only the first schema migration. So a file from an older Evenkeel
+    /// release can be read without migrating it.
     static func isReadable(_ db: Database) throws -> Bool { try migrator.appliedIdentifiers(db).contains(first) }
 
     static func check(_ db: Database, file: String) throws {

@@ -52,7 +52,7 @@ extension HistoryDatabaseError: CustomStringConvertible {
 }
 
 extension HistoryDatabaseError {
-    /// Converts an SQLite error.
+    /// Converts an SQLite error to a `HistoryDatabaseError`.
     init(_ error: DatabaseError, file: String) {
         switch error.resultCode {
         case .SQLITE_NOTADB, .SQLITE_CORRUPT: self = .damaged(file: file)

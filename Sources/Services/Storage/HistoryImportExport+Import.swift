@@ -12,9 +12,9 @@ extension HistoryImportExport {
         case newer(version: Int)
         case badLine(Int)
         case truncated(after: Int)
-        /// The exported run cannot be merged with the entries that the journal already has for it. Two computers
-        /// executed the run. The export comes from an older Evenkeel release, so it does not show which computer wrote
-        /// which entry.
+        /// The journal already has entries for this run, and the exported entries cannot be merged with them. Two
+        /// computers executed the run, and a merge must know which computer wrote each entry. Exports from older
+        /// Evenkeel releases do not have this information.
         case mixed(run: String)
 
         package var description: String {
@@ -195,7 +195,8 @@ extension HistoryImportExport {
             }
         }
 
-        /// True if the body of the line can be decoded. One unreadable entry would make the whole journal unreadable.
+        /// True if the body of the exported line can be decoded. This is checked before the import, because one
+        /// unreadable entry would make the whole journal unreadable.
         private func canDecode<Value: Decodable>(_ type: Value.Type, _ line: ExportedHistoryLine) -> Bool {
             tryOrLog { try JSONDecoder().decode(type, from: Data((line.body ?? "").utf8)) } != nil
         }

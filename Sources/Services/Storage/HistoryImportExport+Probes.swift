@@ -58,8 +58,8 @@ extension HistoryImportExport {
             }
             let id = known ?? db.lastInsertedRowID
             for span in probe.spans {
-                // The database may already have this up or down period, from an export that was made before the period
-                // ended. In that case, keep the later end time.
+                // An earlier import may have stored this up or down period while the period was still unfinished. If
+                // the period is already stored, keep the later of the two end times.
                 try db.execute(
                     sql: """
                         INSERT INTO probe_spans VALUES (?, ?, ?, ?, ?)

@@ -16,8 +16,8 @@ enum JournalSchema {
     /// Rejects files of other programs and of newer releases.
     static func check(_ db: Database, file: String) throws {
         let id = try Int32.fetchOne(db, sql: "PRAGMA application_id") ?? 0
-        // Count the tables other than the table of migrations. If an Evenkeel process crashed just after creating the
-        // file, only the table of migrations may exist.
+        // Count the tables, to detect a file that is still empty. Leave out the table of migrations. It may be the only
+        // table, if Evenkeel crashed just after creating the file.
         let others = "SELECT count(*) FROM sqlite_master WHERE tbl_name <> 'grdb_migrations'"
         let tables = try Int.fetchOne(db, sql: others) ?? 0
         guard id == applicationID || (id == 0 && tables == 0) else {
@@ -31,9 +31,9 @@ enum JournalSchema {
         try db.execute(sql: "ALTER TABLE events ADD COLUMN seal INTEGER")
     }
 
-    /// Creates the tables that record which computer executed a run in which period. A computer is identified by the ID
-    /// of its journal. Each journal also counts the periods that it has begun. If this count is higher than the number
-    /// of stored periods, a run was deleted.
+    /// Creates the tables that record which computer executed a run, and when. A computer is identified by the ID of
+    /// its journal. Each time a computer starts a run or takes one over, it stores a row and increments a counter. If
+    /// the counter is higher than the number of rows, a run was deleted.
     private static func createOwnerships(_ db: Database) throws {
         try db.execute(
             sql: """

@@ -9,8 +9,8 @@ import Musl
 import Glibc
 #endif
 
-/// Creates the database files of the state folder with access for their owner only, because step output may contain
-/// secrets.
+/// Creates Evenkeel's database files so that only the file owner can access them. The files contain the output of
+/// playbook steps, which may include secrets.
 enum OwnerOnlyDatabaseFile {
     /// Creates missing folders (0700) and the file (0600). An existing folder is restricted to its owner if it contains
     /// only Evenkeel's files.

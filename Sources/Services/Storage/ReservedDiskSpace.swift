@@ -19,7 +19,7 @@ final class ReservedDiskSpace: Sendable {
     /// - Parameter record: the path of the journal file that the space is reserved for.
     init(for record: String) { file = record + Self.suffix }
 
-    /// True if no disk space is reserved now, because the reserve file was deleted or did not fit on the disk.
+    /// True if no disk space is reserved now. The file that reserves the space was deleted, or did not fit on the disk.
     var isSpent: Bool { isComplete.withLock { !$0 } }
 
     /// Creates the file that reserves the disk space, if the file is missing. A full disk is not an error.
@@ -38,8 +38,8 @@ final class ReservedDiskSpace: Sendable {
         }
     }
 
-    /// Writes the reserve file. The bytes are random, because a compressing file system would otherwise reserve no
-    /// space.
+    /// Writes the file that reserves the disk space. The bytes are random, so that a compressing file system cannot
+    /// shrink the file.
     private func make() -> Bool {
         do {
             let random = try FileHandle(forReadingFrom: URL(filePath: "/dev/urandom"))

@@ -67,8 +67,9 @@ struct RunImporter {
         }
     }
 
-    /// The prefix for the `RunOwnership` IDs that the import makes up. Such an ID identifies the period in which one
-    /// computer executed a run. Exports from older Evenkeel releases do not contain these IDs.
+    /// The prefix of the `RunOwnership` IDs that the import generates. A `RunOwnership` is the period in which one
+    /// computer executed a run. Exports from older Evenkeel releases have no such IDs, so the import must generate
+    /// them.
     private static let legacyPrefix = "earlier"
 
     private func insert(_ lines: [HistoryImportExport.ExportedHistoryLine], under key: String, _ db: Database) throws {
@@ -100,9 +101,9 @@ struct RunImporter {
         }
     }
 
-    /// True if the export has more entries than the local journal for `ownership` (the period in which one computer
-    /// executed the run). For another computer's period, the local journal may have only the short summary of events
-    /// that was stored in the cluster.
+    /// True if the export has more entries for `ownership` than the local journal. An ownership is the period in which
+    /// one computer executed the run. If that was another computer, the local journal may be incomplete. It may have
+    /// only a short summary of the events, copied from the cluster.
     private func hasMoreEntries(
         _ lines: [HistoryImportExport.ExportedHistoryLine],
         than ownership: RunOwnership,

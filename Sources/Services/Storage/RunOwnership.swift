@@ -1,17 +1,17 @@
 import GRDB
 
-/// The period in which one computer executed a run and wrote it to its own journal. The period begins when that
-/// computer starts the run or takes it over, and ends when another computer takes over.
+/// The period in which one computer executed a run, and recorded the run in its own journal. The period begins when
+/// that computer starts the run or takes it over. It ends when another computer takes over.
 ///
-/// Another computer never changes the entries of this period. The whole history of a run is the sequence of these
+/// Other computers never change the journal entries of this period. The whole history of a run is the sequence of these
 /// periods.
 struct RunOwnership: Hashable {
     /// Identifies this period, in which one computer executed a run. Consists of the ID of that computer's journal and
     /// a counter, for example `9f3a…/7`.
     var id: String
     var run: String
-    /// The value of the `run` column in the journal entries that this computer wrote for the run. For the computer that
-    /// executed the run last, the value is the run's own ID.
+    /// The key of the journal entries that one computer wrote for the run. It is stored in the `run` column. For the
+    /// last computer that executed the run, the key is the run's ID.
     var key: String
     /// When a computer takes a run over from another computer, it copies the run's earlier events from the cluster.
     /// This is the sequence number of the last copied event. 0 for the computer that started the run.
@@ -19,8 +19,7 @@ struct RunOwnership: Hashable {
     /// When a computer takes a run over, it copies the run's earlier events from the cluster. The copy is complete up
     /// to this time, in milliseconds.
     var adoptedAt: Int64?
-    /// The ID of the previous `RunOwnership`: the period in which another computer executed the run, before this
-    /// computer took the run over.
+    /// The ID of the previous `RunOwnership`, if this computer took the run over from another computer.
     var adoptedFrom: String?
 
     /// The two parts of `id`: the ID of a journal, and the serial number that the journal gave to this `RunOwnership`.
@@ -55,7 +54,7 @@ extension RunOwnership {
         )
     }
 
-    /// Creates a new `RunOwnership`, for the period in which this computer now executes the run. Its ID gets the
+    /// Creates a new `RunOwnership`, which records that this computer now executes the run. The new ID contains the
     /// journal's next serial number.
     static func next(of run: String, key: String, _ db: Database) throws -> RunOwnership {
         try db.execute(sql: "UPDATE records SET terms = terms + 1 WHERE is_own")
@@ -87,8 +86,8 @@ extension RunOwnership {
     }
 }
 
-/// The sequence of periods in which different computers executed one run. For each period, the chain lists the range of
-/// journal entries that belongs to the run's history.
+/// The history of a run that several computers executed in turn. For each computer, lists the range of journal entries
+/// that belongs to this history.
 struct RunOwnershipHistory {
     struct JournalEntryRange: Hashable {
         var key: String
@@ -100,16 +99,16 @@ struct RunOwnershipHistory {
     }
 
     private(set) var parts: [JournalEntryRange] = []
-    /// Ranges of journal entries from which only the health samples are read. Set only if another computer ended the
-    /// run, and this journal has just a copy of that computer's events. The copy has no health samples, so the samples
-    /// come from these earlier ranges.
+    /// Ranges of journal entries that provide only health samples, not events. They are needed if another computer
+    /// ended the run, and this journal has only a copy of its events. That copy has no health samples. So the samples
+    /// are read from the entries that were written before the copy.
     private(set) var sampleOnlyParts: [JournalEntryRange] = []
-    /// The ID of the last period in which a computer executed the run.
+    /// The ID of the run's last `RunOwnership`. A `RunOwnership` is the period in which one computer executed the run.
     private(set) var lastOwnershipID: String?
 
-    /// Summarizes the journal entries of one period in which a computer executed the run. `last` is the time of the
-    /// last entry. `hasOwn` is true if the computer wrote entries itself, besides those that it copied when it took the
-    /// run over.
+    /// Summarizes the journal entries that one computer stored while it executed the run. The property `last` is the
+    /// time of the last entry. The property `hasOwn` is true if the computer wrote new entries. It is false if the
+    /// computer only copied the entries of earlier computers.
     private struct LastJournalEntry {
         var last: Int64
         var hasOwn: Bool
@@ -135,8 +134,8 @@ struct RunOwnershipHistory {
     }
 
     private static func last(of terms: [RunOwnership], _ extents: [String: LastJournalEntry]) -> RunOwnership? {
-        // Find the periods after which another computer has continued the run. A takeover counts only if the new
-        // computer has written journal entries of its own.
+        // Find the `RunOwnership` IDs of the computers that lost the run to another computer. Ignore a takeover if the
+        // new computer wrote no journal entries of its own.
         let passed = Set(terms.filter { extents[$0.id]?.hasOwn == true }.compactMap(\.adoptedFrom))
         let candidates = terms.filter { !passed.contains($0.id) }
         return candidates.max { left, right in

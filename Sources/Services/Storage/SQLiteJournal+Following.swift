@@ -2,7 +2,7 @@ import ClusterModel
 import GRDB
 package import Rollout
 
-/// The position up to which a reader has read a run that may still be active.
+/// How far a reader has read the journal of a run. The run may still be adding entries.
 package struct JournalReaderPosition: Hashable, Sendable {
     /// The value of the `run` column under which the run's new entries are stored. The value may change when another
     /// computer takes the run over. Nil before the first read.

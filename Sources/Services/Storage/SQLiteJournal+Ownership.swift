@@ -11,13 +11,13 @@ extension SQLiteJournal: TransferableRunJournal {
         }
     }
 
-    /// Takes a run over from another computer. Copies the run's events that are stored in the cluster into this
-    /// journal. Then begins a new `RunOwnership`, the period in which this computer executes the run.
+    /// Takes a run over from another computer. First copies the run's events from the cluster into this journal. Then
+    /// begins a new `RunOwnership`, which records that this computer now executes the run.
     ///
-    /// Entries that this journal already has for the run are kept as an earlier period.
+    /// If this journal already has entries for the run, they are kept under their earlier `RunOwnership`.
     /// - Parameters:
     ///   - term: the ID of the previous computer's `RunOwnership`. Nil if that computer did not store one.
-    ///   - instant: the time up to which the copied events are complete.
+    ///   - instant: the copied events are complete until this time.
     package func takeOver(
         _ run: RunMetadata,
         events: [RecordedEvent],

@@ -62,8 +62,8 @@ extension SQLiteJournal: RunJournal {
 
     package func runs() async throws -> [RunMetadata] {
         try await read { db in
-            // List each run only once. If a run was taken over by another computer, the table `runs` has an extra row
-            // for each earlier period of execution. Exclude these rows.
+            // List each run only once. The table `runs` gets an extra row when a run moves from one computer to
+            // another. Exclude these extra rows.
             let sql = """
                 SELECT runs.* FROM runs LEFT JOIN (\(Self.ownOwnerships)) AS own ON own.key = runs.id
                 WHERE runs.id NOT IN (SELECT key FROM terms WHERE key <> run)
@@ -83,8 +83,8 @@ extension SQLiteJournal: RunJournal {
         }
     }
 
-    /// SQL that selects the runs that this journal has started or taken over, each with its serial number. The numbers
-    /// give the true order of the runs, even if the clock was wrong.
+    /// An SQL query for the runs that this journal has started or taken over. The query also returns the serial number
+    /// of each run. These numbers give the true order of the runs, even if the clock was wrong.
     private static let ownOwnerships = """
         SELECT terms.key, CAST(substr(terms.id, length(records.id) + 2) AS INTEGER) AS number
         FROM terms JOIN records ON terms.id LIKE records.id || '/%' WHERE is_own AND terms.key = terms.run
@@ -157,8 +157,8 @@ extension SQLiteJournal: RunJournal {
 
 /// An action that a run was about to perform.
 package struct JournaledPendingEffect: Hashable, Sendable {
-    /// The entry's position in the run's journal. Actions that the run was about to perform share one sequence of
-    /// numbers with the run's events.
+    /// The entry's position in the run's journal. Entries for upcoming actions and entries for events are numbered in
+    /// one common sequence.
     package var sequence: Int64
     package var at: Instant
     package var effect: RunEffect
@@ -167,8 +167,8 @@ package struct JournaledPendingEffect: Hashable, Sendable {
 // MARK: - Queries that `RunJournal` does not have
 
 extension SQLiteJournal {
-    /// Returns the actions that a run recorded before it performed them, in the order in which they were written. Used
-    /// for audits.
+    /// Returns the run's intents, the earliest first. An intent is a journal entry that the run writes just before it
+    /// performs an action. Used for audits.
     package func intents(of run: String) async throws -> [JournaledPendingEffect] {
         try await read { [file] db in
             let sql = "SELECT sequence, at, effect AS body FROM intents WHERE run = ? ORDER BY sequence"

@@ -4,11 +4,12 @@ import Support
 
 /// The journal of runs in one SQLite file. Several processes may read it while one writes.
 ///
-/// Runs, events, and actions that a run is about to perform are synced to disk before a call returns. Health samples
-/// are written at once, so they survive a crash of the process. But samples are only synced with the next event, so a
-/// power loss may lose the last ones.
+/// Runs, events and upcoming actions are synced to disk before a call returns. Health samples are written at once, so
+/// they survive a crash of the process. But samples are only synced with the next event, so a power loss may lose the
+/// last ones.
 ///
-/// When the disk is full, 1 MiB of reserved space is freed for the remaining writes; see ``isLowOnSpace``.
+/// The journal reserves 1 MiB of disk space. When the disk is full, this space is freed for the remaining writes; see
+/// ``isLowOnSpace``.
 package final class SQLiteJournal: Sendable {
     package let file: String
     let database: any DatabaseWriter
@@ -44,8 +45,8 @@ package final class SQLiteJournal: Sendable {
             try db.execute(sql: "PRAGMA synchronous = FULL")
         }
         try JournalSchema.migrator.migrate(pool)
-        // Check the database for damaged pages now, so that damage is found before the first cordon and not during a
-        // wave. Use the writing connection: a read-only one would prevent the final checkpoint of the write-ahead log
+        // Check the database for damaged pages now, before the first cordon, so that damage does not interrupt a wave.
+        // Use the writing connection. A read-only connection would prevent the final checkpoint of the write-ahead log
         // (WAL).
         let verdict = try pool.writeWithoutTransaction { try String.fetchOne($0, sql: "PRAGMA quick_check(1)") }
         guard verdict == "ok" else { throw HistoryDatabaseError.damaged(file: path) }

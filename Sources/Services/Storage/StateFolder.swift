@@ -165,8 +165,9 @@ package enum StateFolder {
         }
     }
 
-    /// A hint for error messages, for the case that `$HOME` is not the user account's real home folder. This happens
-    /// with sudo and in containers. The hint says that the real home folder has recorded runs. Empty if it has none.
+    /// A hint for error messages, which says that runs are recorded in another home folder. With sudo or in a
+    /// container, `$HOME` can differ from the user account's real home folder. Empty if the real home folder is already
+    /// in use, or has no recorded runs.
     private static var otherHomeHint: String {
         let other = "\(NSHomeDirectory())/.local/state/evenkeel"
         let files = FileManager.default
@@ -186,10 +187,11 @@ package enum StateFolder {
         ProcessInfo.processInfo.environment["XDG_STATE_HOME"] ?? HomeFolder.path + "/.local/state"
     }
 
-    /// Returns the folder for Evenkeel executables that the agent has received with signed orders (work instructions).
-    /// The path must be known before the settings or the cluster are read.
+    /// Returns the folder where the Evenkeel agent stores the Evenkeel executables that it receives. These executables
+    /// arrive together with signed work instructions (orders). The path must be known before the settings or the
+    /// cluster are read.
     ///
-    /// - Parameter settings: the path of the settings file, which distinguishes several agents on one computer.
+    /// - Parameter settings: the path of the settings file. It distinguishes several agents on one computer.
     package static func programs(state: String?, settings: String) -> String {
         if let state { return "\(state)/agent/programs" }
         let name = URL(fileURLWithPath: settings).standardizedFileURL.path.map { $0 == "/" ? "-" : $0 }

@@ -22,8 +22,8 @@ final class LeaseExpiryTracker: Sendable {
         var since: Instant
         /// True if the holder has renewed the Lease since this process first read the Lease.
         var isAlive: Bool
-        /// True if the Lease had expired long before this process first read it. Clock skew cannot explain such a long
-        /// time. So this process may take the Lease at once, without watching whether the holder still renews it.
+        /// True if the Lease had expired long before this process first read it. The expiry is too old to be an effect
+        /// of clock skew. So this process may take the Lease at once, and need not watch for renewals first.
         var isLongGone: Bool
     }
 
@@ -37,8 +37,9 @@ final class LeaseExpiryTracker: Sendable {
     /// Decides whether `holder` may acquire the Lease.
     ///
     /// - Parameters:
-    ///   - lock: the Lease as just read, with `isExpired` computed for the time `shared`. Nil if there is no Lease.
-    ///   - shared: the time on a clock that all clients of the Lease share, if there is such a clock.
+    ///   - lock: the Lease that was just read, or nil if there is none. Its `isExpired` is based on the parameter
+    ///     `shared`.
+    ///   - shared: the current time on a clock that all clients of the Lease share. Nil if there is no such clock.
     ///   - now: the time on the local clock.
     func verdict(
         on lock: ClusterRunLock?,

@@ -10,8 +10,8 @@ package final class LeaseManager: Sendable {
 
     /// Creates the manager of the cluster's Lease for one client.
     ///
-    /// - Parameter freshness: how long the client may write to the cluster after it has confirmed that it holds the
-    ///   Lease. If nil, the Lease is read before each write.
+    /// - Parameter freshness: how long a check that the client holds the Lease stays valid. Within this time, the
+    ///   client writes to the cluster without a new check. If nil, the Lease is read before each write.
     package init(time: any WallClock, freshness: Duration? = nil) {
         (self.time, fence) = (time, LeaseWriteGuard(freshness: freshness))
     }
@@ -109,8 +109,8 @@ package final class LeaseManager: Sendable {
     }
 }
 
-/// Lets all writes that wait for an expired Lease share one renewal of the Lease. Concurrent renewals would conflict
-/// with each other.
+/// Prevents concurrent renewals of the Lease, which would conflict with each other. Several writes to the cluster may
+/// find the Lease expired at the same time. They then all wait for the same renewal.
 private actor SharedLeaseRenewal {
     private var running: Task<LeaseAcquisitionResult, any Error>?
 

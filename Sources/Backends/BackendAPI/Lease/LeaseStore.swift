@@ -15,8 +15,8 @@ package struct LeaseRecord: Hashable, Sendable {
     /// Creates the Lease record that `holder` writes to replace the previous record, `last`.
     ///
     /// A new holder always gets a later acquire time than the previous holder, even with clock skew. So the acquire
-    /// times show the order of the holders. If two runs both believe that they hold the Lease, the run with the earlier
-    /// acquire time has lost it.
+    /// times show the order of the holders. Two runs may both believe that they hold the Lease. The run with the
+    /// earlier acquire time has then lost the Lease.
     init(takenBy holder: String, after last: LeaseRecord?, for duration: Duration, at now: Instant) {
         let later = last?.acquired.map { max(now, $0 + .milliseconds(1)) } ?? now
         let acquired = last?.holder == holder ? last?.acquired ?? now : later
@@ -32,7 +32,7 @@ package struct LeaseRecord: Hashable, Sendable {
 
 /// Reads and writes the Lease in one orchestrator. ``LeaseManager`` decides who may acquire it.
 package protocol LeaseStore: Sendable {
-    /// The data that a read of the Lease returns and that the next write needs, such as a resource version.
+    /// Data that must be passed from a read of the Lease to the next write. An example is a `resourceVersion`.
     associatedtype Stored: Sendable
 
     /// The current time on a clock that all clients of the Lease share. Nil if there is no such clock.

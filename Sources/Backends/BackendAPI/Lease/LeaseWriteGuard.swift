@@ -31,10 +31,10 @@ package final class LeaseWriteGuard: Sendable {
     private let freshness: Duration?
     private let heldLease = Mutex<HeldLease?>(nil)
 
-    /// Creates a fence, which blocks this client's writes to the cluster after the client has lost the Lease.
+    /// Creates a guard that blocks this client's writes to the cluster after the client has lost the Lease.
     ///
-    /// - Parameter freshness: how long the client may write after it has confirmed that it holds the Lease. If nil, the
-    ///   client must confirm that it holds the Lease before each write.
+    /// - Parameter freshness: how long a check that the client holds the Lease stays valid. If nil, the client must
+    ///   check before each write.
     package init(freshness: Duration? = nil) { self.freshness = freshness }
 
     /// The holder name under which this client holds the Lease. Nil if the client never acquired it, or has lost it.
@@ -56,7 +56,8 @@ package final class LeaseWriteGuard: Sendable {
         heldLease.withLock { if $0?.holder == holder { $0 = nil } }
     }
 
-    /// Records that a read, started at `instant`, confirmed that this client holds the Lease.
+    /// Records that this client has read the Lease and is still the holder. `instant` is the time when the read
+    /// started.
     func recordConfirmed(at instant: Instant) {
         heldLease.withLock { hold in
             if let proven = hold?.confirmedAt { hold?.confirmedAt = max(proven, instant) }
@@ -79,7 +80,8 @@ package final class LeaseWriteGuard: Sendable {
         }
     }
 
-    /// Returns the holder that took the Lease from `holder`. Nil if `holder` has not lost it.
+    /// Returns the name of the client that has taken the Lease away from `holder`. Nil if `holder` has not lost the
+    /// Lease.
     package func newHolder(after holder: String) -> String? {
         heldLease.withLock { $0?.holder == holder ? $0?.newHolder : nil }
     }

@@ -97,10 +97,10 @@ extension ComposeCluster: ClusterBackend {
         restartedContainers.withLock { $0.subtract(state.containers.map(\.id)) }
         try await drainInBalancer(link.name, for: owner)
         let wasOurs = state.maintenance?.owner == owner
-        // Normally the first eviction finishes the host's drain in the load balancer. In two cases, the cordon must do
-        // so. First, a host without running containers gets no eviction. Second, if the host was already cordoned, the
-        // user's `balancer.out` command has just run again. That command can let clients with a sticky session reach
-        // the host again.
+        // Disable the host in the load balancer if it has no open connections. Normally the first eviction does this,
+        // but there are two exceptions. First, a host without running containers gets no eviction. Second, a repeated
+        // cordon has just run the user's `balancer.out` command again. That command may have opened the host again to
+        // clients with a sticky session.
         if wasOurs || running.isEmpty { _ = try await balancer?.finishDraining(link.name) }
         await refresh(link)
         return wasOurs ? .alreadyOurs : .cordoned
@@ -184,8 +184,8 @@ extension ComposeCluster: ClusterBackend {
         return .uncordoned
     }
 
-    /// Restarts a host's containers after its maintenance, each one when its dependencies are ready. When all
-    /// containers that ran before the maintenance are healthy, enables the host in the load balancer.
+    /// Restarts a host's containers after its maintenance. Each container starts when its dependencies are ready. The
+    /// host is enabled in the load balancer when all its earlier containers are healthy again.
     private func restoreContainers(_ state: ComposeHostState, by link: ComposeHostClient) async throws {
         guard state.isReachable, let note = state.maintenance, note.isReturning else { return }
         let missing = state.missing()

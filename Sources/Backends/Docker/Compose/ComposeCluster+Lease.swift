@@ -17,8 +17,9 @@ extension ComposeCluster {
         if fence.holder == holder { await detectLeaseLoss(of: holder) }
         if let newHolder = fence.newHolder(after: holder) { return .heldBy(newHolder, renewed: nil) }
         var taken: [ComposeHostClient] = []
-        // The lock volumes on all hosts must record the same start time of the lock, for the whole run. So if the first
-        // reachable host already has a start time, that time replaces this value.
+        // The start time of the cluster lock. Each host stores this time in a Docker volume, and all hosts must store
+        // the same value. So if the first reachable host already has a start time, that time is used instead of the
+        // current time.
         var since = "\(time.now)"
         for link in reachableClients {
             guard let found = await tryOrLog({ try await recordHolder(holder, since: since, on: link) }) else {
@@ -38,8 +39,9 @@ extension ComposeCluster {
         return .held
     }
 
-    /// The clients of the reachable hosts. Locking may safely skip an unreachable host. Either that host already has
-    /// the Docker volume that serves as the lock, or no run can change the host while it is down.
+    /// The clients of the reachable hosts. Evenkeel sets its cluster lock (a Docker volume) only on these hosts.
+    /// Skipping an unreachable host is safe. Either that host has the lock already, or no run can change the host while
+    /// it is down.
     private var reachableClients: [ComposeHostClient] {
         lastStates.filter(\.isReachable).compactMap { client($0.name) }
     }
@@ -59,8 +61,8 @@ extension ComposeCluster {
         if case .lost(let other) = fence.state(at: time.now) { throw ClusterAPIError.fenced(by: other) }
     }
 
-    /// Creates the empty Docker volume that serves as the cluster lock on this host, with `holder` in its labels. An
-    /// existing lock volume stays unchanged.
+    /// Sets the cluster lock on this host: creates an empty Docker volume with `holder` in its labels. An existing lock
+    /// volume stays unchanged.
     ///
     /// - Returns: the labels of the host's lock volume, with the actual holder and the lock's start time.
     private func recordHolder(

@@ -4,8 +4,8 @@ import Synchronization
 
 /// The backend for Docker hosts that run the same Compose projects, optionally behind a load balancer.
 ///
-/// No container moves. A host leaves the load balancer, and its containers stop in dependency order. Later the same
-/// containers restart; none are redeployed.
+/// Containers never move to another host. For its maintenance, a host is taken out of the load balancer, and its
+/// containers stop in dependency order. Afterwards the same containers restart; none are redeployed.
 package final class ComposeCluster: Sendable {
     let clients: [ComposeHostClient]
     let time: any WallClock

@@ -81,7 +81,7 @@ actor ComposeHostClient {
         return try await read("/volumes/\(name)")["Labels"].labels
     }
 
-    /// Stops a container. First creates a marker (an empty Docker volume), which tells Evenkeel to restart the
+    /// Stops a container. First creates an empty Docker volume as a marker. The marker tells Evenkeel to restart the
     /// container after the maintenance. A container that had already exited gets no marker.
     func stop(_ container: String) async throws {
         let task: Task<Void, any Error>
@@ -101,8 +101,8 @@ actor ComposeHostClient {
     private func markAndStop(_ container: String) async throws {
         defer { stops[container] = nil }
         let marker = HostMaintenanceMarkers.stoppedPrefix + container
-        // Check whether the container already has its marker: the Docker volume which records that Evenkeel stopped it.
-        // An earlier call may have stopped the container, but never received the response.
+        // Before Evenkeel stops a container, it creates an empty Docker volume as a marker. Check whether that marker
+        // exists already. An earlier call may have stopped the container, but never received the response.
         let wasMarked = try await read("/volumes/\(marker)") != .null
         if !wasMarked { _ = try await createMarker(marker, [:]) }
         let response = try await exchange(.POST, "/containers/\(container)/stop", isLong: true)

@@ -13,8 +13,8 @@ struct ComposeHostState: Hashable, Sendable {
     /// The containers that this Evenkeel process has restarted after the host's maintenance.
     var restarted: Set<String> = []
 
-    /// Returns an error message if two entries in the host list are the same machine, which would then count as two
-    /// hosts. Nil otherwise.
+    /// Checks whether the host list names the same machine twice. Such a machine would wrongly count as two hosts.
+    /// Returns an error message, or nil if there is no duplicate.
     static func duplicateMessage(among hosts: [ComposeHostState]) -> String? {
         var names: Set<String> = []
         var engines: [[String]: String] = [:]
@@ -44,8 +44,8 @@ struct ComposeHostState: Hashable, Sendable {
         containers.filter { $0.exitCode != nil && maintenance?.stopped.contains($0.id) != true }
     }
 
-    /// The containers that have not recovered from the host's maintenance yet. `ready` lists those that can be started
-    /// now, because their dependencies are up.
+    /// Returns the containers that are not working again yet after the host's maintenance. `all` has all such
+    /// containers. `ready` has only those that can start now, because their dependencies are up.
     func missing() -> (all: [ComposeContainer], ready: [ComposeContainer]) {
         let known = maintenance.map { $0.containers.union($0.stopped) } ?? []
         let returning = desiredContainers.filter { known.contains($0.id) }
@@ -71,7 +71,8 @@ struct ComposeHostState: Hashable, Sendable {
             || maintenance?.containers.contains(container.id) != true
     }
 
-    /// The containers to stop, in order: all that depend on this container, and then the container itself.
+    /// Returns this container and all containers that depend on it, in the order for stopping them. This container
+    /// comes last.
     func stopOrder(with container: ComposeContainer) -> [ComposeContainer] {
         var order: [ComposeContainer] = []
         var seen: Set<String> = []
@@ -95,17 +96,18 @@ struct ComposeHostState: Hashable, Sendable {
 /// clients no other place for their data.
 struct HostMaintenanceMarkers: Hashable, Sendable {
     static let name = "evenkeel-maintenance"
-    /// The name of the empty Docker volume that marks a host whose maintenance is over and whose containers are
-    /// restarting.
+    /// The name of an empty Docker volume that serves as a marker. The marker shows that the host's maintenance is
+    /// over, and that its containers are restarting.
     static let returnName = "evenkeel-returning"
-    /// For each container that it stops, Evenkeel creates an empty Docker volume as a marker. The volume's name is this
-    /// prefix plus the container's ID. Only marked containers are restarted after the maintenance.
+    /// The name prefix of the empty Docker volumes that mark stopped containers. Evenkeel creates one such volume
+    /// whenever it stops a container. The container's ID follows the prefix. Only marked containers are restarted after
+    /// the maintenance.
     static let stoppedPrefix = "evenkeel-stopped-"
     static let ownerLabel = "evenkeel.cordoned-by"
     static let containersLabel = "evenkeel.containers"
     static let unhealthyLabel = "evenkeel.unhealthy"
 
-    /// The run that has cordoned the host. Nil if the Docker volume that marks the maintenance names no run.
+    /// The run that has cordoned the host. Nil if no run is recorded.
     var owner: String?
     /// The containers that were running before the maintenance.
     var containers: Set<String>
@@ -114,8 +116,8 @@ struct HostMaintenanceMarkers: Hashable, Sendable {
     /// The containers that Evenkeel has stopped.
     var stopped: Set<String> = []
     var isReturning: Bool
-    /// True if the host is back in service, but the cleanup is unfinished. The run was stopped before it had deleted
-    /// the last of the Docker volumes that mark the maintenance.
+    /// True if the host is back in service, but the cleanup is unfinished. Evenkeel marks a maintenance with empty
+    /// Docker volumes, and deletes them at the end. Here the run was stopped before it had deleted the last volume.
     var isOver = false
 
     /// Reads a host's maintenance state from the Docker volumes that Evenkeel uses as markers. Nil if no volume marks a

@@ -9,7 +9,7 @@ package protocol ComposeLoadBalancer: Sendable {
     func finishDraining(_ host: String) async throws -> Bool
     /// Sends traffic to the host again. Idempotent.
     func enable(_ host: String) async throws
-    /// False if none of the hosts is configured in the load balancer, so that draining a host would have no effect.
-    /// True if at least one is, or if this cannot be checked.
+    /// True if the load balancer's configuration has at least one of the hosts. Also true if the configuration cannot
+    /// be checked. If false, draining a host in the load balancer would have no effect.
     func knowsAny(of hosts: [String]) async throws -> Bool
 }

@@ -2,8 +2,8 @@ import ClusterModel
 
 /// Converts the state of Compose hosts into a `Cluster` snapshot.
 ///
-/// Hosts become nodes, services with the same project and name become workloads, and containers become pods that cannot
-/// move.
+/// Hosts become nodes, and containers become pods that cannot move. A service becomes one workload across all hosts,
+/// identified by its project and its name.
 struct ComposeSnapshotBuilder {
     let hosts: [ComposeHostState]
     /// Additional notes and warnings for the user, which are added to the snapshot.
@@ -81,8 +81,8 @@ struct ComposeSnapshotBuilder {
 
     private static let maxContainers: Int64 = 10_000
 
-    /// Warns against stopping a service that seems to run on only one host, while another host has never answered. The
-    /// service's only other container may be on the unreachable host. Returns one eviction risk for each such service.
+    /// Returns an eviction risk for each service that is known on only one host. Applies only if some host has never
+    /// answered, so that its containers are unknown. That host may have the only other container of such a service.
     ///
     /// - Parameter hostsByService: the known hosts of each service.
     private func unreachableHostRisks(about hostsByService: [WorkloadID: Set<String>]) -> [WorkloadID: EvictionRisk] {
@@ -117,8 +117,9 @@ struct ComposeSnapshotBuilder {
         }
     }
 
-    /// Builds the equivalent of a PDB from the service's label `evenkeel.max-unavailable`. Without the label, the limit
-    /// is the largest number of the service's containers on one host. So one whole host can always be down.
+    /// Builds the equivalent of a PDB from the service's label `evenkeel.max-unavailable`. Without the label, the PDB
+    /// allows one whole host to be down. Its limit is then the largest number of containers that the service has on one
+    /// host.
     private func budget(
         _ workload: WorkloadID,
         _ containers: [(host: String, container: ComposeContainer)]

@@ -5,16 +5,17 @@ import Synchronization
 
 /// Cordons, drains and uncordons the hosts of a swarm.
 extension SwarmCluster {
-    /// The delay before tasks may move to a host that is back from maintenance. For some seconds, the host's containers
-    /// are unreachable, until the overlay network learns of the host by gossip (moby#53142).
+    /// The delay before tasks may move to a host that is back from maintenance. The overlay network needs some seconds
+    /// to discover the host by gossip (moby#53142). Until then, the host's containers are unreachable.
     ///
     /// The delay does not apply to pending tasks that only this host can run. These tasks are down anyway, so they
     /// start at once.
     static let reopenDelay: Duration = .seconds(30)
     /// The timeout for the remaining tasks of a host to stop, after the host was set to `drain`.
     private static let taskStopTimeout: Duration = .seconds(60)
-    /// How long Evenkeel waits for an uncordoned host to be fully back in service, counted from the end of
-    /// `reopenDelay`. The host must become ready, and the tasks that can run only on this host must start again.
+    /// How long Evenkeel waits for an uncordoned host to be fully back in service. The time counts from the end of
+    /// `reopenDelay`. Within this time, the host must become ready, and the tasks that are tied to the host must
+    /// restart.
     private static let hostReturnTimeout: Duration = .seconds(300)
 
     package func cordon(node: String, owner: String) async throws -> CordonOutcome {
@@ -74,9 +75,9 @@ extension SwarmCluster {
                 return nil
             }
             outcome = .uncordoned
-            // Normally a drained host is activated only after `reopenDelay`, so Evenkeel must still be running at that
-            // time. Only a run that holds the cluster lock (Lease) lives that long. Any other command activates the
-            // host at once.
+            // Normally Evenkeel waits for `reopenDelay`, and only then activates a drained host. That works only during
+            // a run, because other commands exit too early. A run is recognized by holding the cluster lock (Lease).
+            // Without the lock, activate the host at once.
             guard host.availability == .drain, self.lease.fence.holder != nil else {
                 return host.spec(.active, owner: nil)
             }
@@ -92,8 +93,8 @@ extension SwarmCluster {
         if let host = try await host(named: node) { try await recall(host) }
     }
 
-    /// Removes the temporary placement constraints with which Evenkeel has kept services off this host. Constraints
-    /// that were added by the run that cordoned the host stay, because that run may still be resumed.
+    /// Allows services to use this host again: removes Evenkeel's temporary placement constraints that exclude the
+    /// host. If a run has cordoned the host, the constraints of that run stay, because the run may still be resumed.
     private func recall(_ host: SwarmNode) async throws {
         try await revertServices(
             TemporaryServiceChange.excludeLabel,
@@ -116,8 +117,8 @@ extension SwarmCluster {
         return returning(in: state).map { state.name(of: $0) }
     }
 
-    /// The uncordoned hosts that are not yet fully back in service. Omits a host that has needed longer than
-    /// `hostReturnTimeout`; the next run will activate such a host.
+    /// The uncordoned hosts that are not yet fully back in service. Evenkeel stops waiting for a host after
+    /// `hostReturnTimeout`, and omits the host here. The next run will activate such a host.
     private func returning(in state: SwarmState) -> [SwarmNode] {
         let hosts = state.nodes.filter { state.isReturning($0) }
         let now = time.now
@@ -173,6 +174,7 @@ extension SwarmNode {
         return spec
     }
 
-    /// The time from which tasks may move to the host after its maintenance. Nil if the host has no such delay.
+    /// After the host's maintenance, Evenkeel moves no tasks to the host before this time. Nil if the host has no such
+    /// delay.
     var opensAt: Instant? { labels[Self.opensAtLabel].flatMap { Instant(text: $0) } }
 }

@@ -6,8 +6,8 @@ import HTTP
 extension SwarmCluster: LeaseCapableBackend {
     package var leaseStore: any LeaseStore { SwarmLeaseStore(cluster: self) }
 
-    /// The ID of the run that holds the cluster lock (Lease) through this client. The lock's holder is named `RUN-ID
-    /// USER@HOST`, so the ID is the first word. Nil if this client holds no lock.
+    /// The ID of the current run, if this client holds the cluster lock (Lease). Otherwise nil. The ID is the first
+    /// word of the lock holder's name, `RUN-ID USER@HOST`.
     var holdingRun: String? { lease.fence.holder.map { String($0.prefix { $0 != " " }) } }
 }
 
@@ -52,8 +52,8 @@ struct SwarmLeaseStore: LeaseStore {
         ])
         let path = config.map { "/configs/\($0["ID"].text)/update?version=\($0["Version"]["Index"].intValue)" }
         let answer = try await cluster.api.exchange(.POST, path ?? "/configs/create", try spec.data, timeout: timeout)
-        // Another client has created, changed or deleted the Swarm config with the cluster lock since this client read
-        // it.
+        // The cluster lock is stored in a Swarm config. Another client has created, changed or deleted that config
+        // since this client read it.
         if answer.isConflict || answer.status == 409 || answer.status == 404 { throw SwarmUpdateConflictError() }
         guard answer.isSuccess else {
             throw ClusterAPIError.unexpected("the lease cannot be written: \(answer.message)")

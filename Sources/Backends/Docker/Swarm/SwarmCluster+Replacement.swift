@@ -47,9 +47,9 @@ extension SwarmCluster: NodeReplacementAPI {
         guard let host = try await host(named: name) else { return true }
         guard host.availability != .active, host.labels[SwarmNode.ownerLabel] == owner else { return false }
         if host.isManager { try await setRole(.worker, of: host, in: name) }
-        // Before the host is deleted, remove the temporary placement constraints that Evenkeel added to services for
-        // this host. If the plan has no playbook steps, the constraints still exist at this point. A task that is
-        // constrained to a deleted host could never start.
+        // Evenkeel has added temporary placement constraints for this host to services. Remove them before the host is
+        // deleted. Otherwise a task that is tied to the deleted host could never start. The constraints still exist
+        // here if the plan has no playbook steps.
         try await revertServices(TemporaryServiceChange.excludeLabel, host.id)
         try await revertServices(TemporaryServiceChange.pinLabel, host.id)
         try await requireLease()

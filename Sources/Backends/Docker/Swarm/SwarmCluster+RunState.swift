@@ -2,11 +2,11 @@ package import BackendAPI
 import Foundation
 import HTTP
 
-/// Stores the shared state of a run in a Swarm config that no service uses, so that Evenkeel on another computer can
-/// continue the run.
+/// Stores the state of a run in a Swarm config that no service uses. So Evenkeel on another computer can continue the
+/// run.
 ///
-/// A config's data is immutable. So each state is a new config with the next number in its name. Config names are
-/// unique, so only one of two concurrent writers succeeds.
+/// A config's data is immutable. So each write creates a new config, with the next sequence number in its name. Config
+/// names are unique, so only one of two concurrent writers succeeds.
 extension SwarmCluster: RunStateStore {
     package var store: (any RunStateStore)? { self }
     package var location: String { "config \(Self.runStateName)" }
@@ -21,8 +21,9 @@ extension SwarmCluster: RunStateStore {
 
     package func storeRunState(_ text: String, replacing version: String?) async throws -> String? {
         let present = try await loadRunState()
-        // The run's state in the swarm has another version than the caller expects. If the stored text equals the new
-        // text, this is no conflict: an earlier attempt of this write succeeded, but its response was lost.
+        // The stored state of the run has an unexpected version. Normally that is a write conflict. But an earlier
+        // attempt of this write may have succeeded, although its response was lost. So if the stored text equals the
+        // new text, report success.
         if present?.version != version { return present?.text == text ? present?.version : nil }
         let number = (version.flatMap { Int($0) } ?? 0) + 1
         let config = JSONValue.object([

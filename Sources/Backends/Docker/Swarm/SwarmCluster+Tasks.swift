@@ -23,8 +23,8 @@ extension SwarmCluster {
         guard host.availability != .active, !host.isAboutToReopen else {
             return .denied(message: "\(host.hostName) is not paused")
         }
-        // Evenkeel moves the task by a temporary change of its service, and records in a service label who made the
-        // change. Record the current run, even if another run or a user has cordoned the host.
+        // Evenkeel moves the task by changing its service temporarily. A service label records who made the change.
+        // Name the current run in that label, even if another run or a user has cordoned the host.
         let owner = holdingRun ?? host.labels[SwarmNode.ownerLabel] ?? "evenkeel"
         if service.mode == .job { return try await stopJob(task, of: service, on: host) }
         if let denial = service.denialDuringUpdate { return denial }
@@ -55,7 +55,7 @@ extension SwarmCluster {
         TaskMoveStrategy(of: service, task: task, in: lastSnapshot.withLock { $0 })
     }
 
-    /// True if the service's tasks are just being moved off another host, and their replacements are still starting. A
+    /// True if Evenkeel is moving the service's tasks off another host, and the replacement tasks are still starting. A
     /// service update at that time might stop tasks that serve traffic.
     private func isLeavingAnotherHost(
         _ service: SwarmService,
@@ -89,9 +89,9 @@ extension SwarmCluster {
         let now = time.now
         let fresh = try await list("/nodes").map { SwarmNode(json: $0) }
             .filter { $0.isJustReopened && $0.id != host && ($0.opensAt ?? now) > now }.map(\.id)
-        // Keep the moved tasks away from hosts that have just returned from maintenance, by excluding those hosts with
-        // constraints too. But do not exclude a host on which the service already has a task, because Swarm would then
-        // move that task too.
+        // The hosts in `fresh` have just returned from maintenance, and must not receive the moved tasks yet. So the
+        // service gets constraints that exclude those hosts too. Skip a host if the service already has a task there,
+        // because the constraint would move that task away.
         let avoided = fresh.filter { id in !present.contains { $0.node == id } }
         try await changeService(service.id) { service in
             if service.labels[TemporaryServiceChange.excludeLabel + host] == owner { return nil }
@@ -108,12 +108,11 @@ extension SwarmCluster {
     }
 
     /// Stops a service whose tasks cannot move to another host. To do so, sets the host to `drain`, which stops all
-    /// remaining tasks on the host. Refuses until all movable tasks have left the host, and all jobs on the host have
-    /// finished.
+    /// remaining tasks on the host. The eviction is refused while the host still has movable tasks or unfinished jobs.
     private func stop(_ service: SwarmService, with host: SwarmNode, for owner: String) async throws -> EvictionOutcome
     {
-        // Do not set the host to `drain` while a Swarm job still runs on it. So the service stays available until the
-        // job has finished.
+        // While a Swarm job still runs on the host, do not set the host to `drain`. The service that must stop with the
+        // host then stays available until the job has finished.
         if let job = try await job(on: host) {
             return .blockedByBudget(
                 message: "\(service.name) stays until the job \(job.name) has ended on \(host.hostName)"
@@ -131,9 +130,9 @@ extension SwarmCluster {
             {
                 return .blockedByBudget(message: "\(service.name) stays until \(other.name) has left \(host.hostName)")
             }
-            // Refuse the drain if a service must stay on this host, but has an unfinished update that Evenkeel did not
-            // start. During that update, Evenkeel cannot add the constraint that ties the service to this host. The
-            // service would then start on another host with an empty volume.
+            // Some services must stay on this host because of their data. Evenkeel ties them to the host with a
+            // constraint. That is impossible while an update by a user or another tool is unfinished. In that case,
+            // refuse the drain. Otherwise the service would start on another host with an empty volume.
             if TaskMoveStrategy(of: other) == .stay, let denial = other.denialDuringUpdate { return denial }
             staying[other.id] = other
         }
@@ -155,9 +154,9 @@ extension SwarmCluster {
         }
     }
 
-    /// Removes the temporary placement constraints that Evenkeel added to services for one host.
+    /// Removes Evenkeel's temporary placement constraints for one host from all services.
     ///
-    /// - Parameter run: the constraints that this run added are kept. If nil, all are removed.
+    /// - Parameter run: the name of a run whose constraints must stay. If nil, the constraints of all runs are removed.
     func revertServices(_ label: String, _ host: String, exceptOf run: String? = nil) async throws {
         let services = try await list("/services", where: ["label": [label + host]]).map { SwarmService(json: $0) }
         try await withThrowingTaskGroup { group in
@@ -204,13 +203,15 @@ extension SwarmCluster {
         try await list("/tasks", where: ["service": [service]], timeout: timeout).map { SwarmTask(json: $0) }
     }
 
-    /// How long Evenkeel waits for a starting task before it updates the task's service again. The update is safe once
-    /// the task is healthy, or has failed and waits for a retry.
+    /// The timeout for waiting for a service's new task, before Evenkeel updates the service again. While the new task
+    /// is starting, an update could stop the old task, which still serves traffic. An update is safe once the new task
+    /// is healthy or has failed.
     ///
-    /// If the timeout expires, the service is not updated, because Docker might stop the old task that serves traffic.
+    /// If the timeout expires, the service is not updated.
     private static let newTaskTimeout: Duration = .seconds(120)
-    /// The longer timeout for waiting for a service's starting tasks, used instead of `newTaskTimeout`. It applies if
-    /// the tasks are moving off a different host, because that move may have just begun.
+    /// Before Evenkeel updates a service, it waits for the service's starting tasks. Those tasks may belong to the
+    /// drain of another host, which may have just begun. In that case, this longer timeout is used instead of
+    /// `newTaskTimeout`.
     private static let otherMoveTimeout: Duration = .seconds(600)
 
     private func waitForNewTasks(of service: String, from host: String) async throws {
@@ -249,8 +250,8 @@ extension SwarmCluster {
 extension SwarmService {
     var isReplicated: Bool { if case .replicated = mode { true } else { false } }
 
-    /// The outcome that denies an eviction while the service has an unfinished update that Evenkeel did not start. Nil
-    /// at other times.
+    /// Denies the eviction if a user or another tool has started an update of the service, and the update is
+    /// unfinished. Otherwise nil.
     fileprivate var denialDuringUpdate: EvictionOutcome? {
         blockingUpdate.map { EvictionOutcome.denied(message: $0.words) }
     }

@@ -49,7 +49,8 @@ extension SwarmCluster {
     ///
     /// This method never waits, because that would block the watch. Unfinished work is retried at the next poll.
     ///
-    /// - Parameter isEnd: true if no more tasks will move, so that active hosts need not wait for `reopenDelay`.
+    /// - Parameter isEnd: true if Evenkeel will move no more tasks. Hosts that are already active then skip the rest of
+    ///   `reopenDelay`.
     func reconcile(_ state: SwarmState, isEnd: Bool = false) async throws {
         let timeout = Self.watchTimeout
         let now = time.now
@@ -59,9 +60,9 @@ extension SwarmCluster {
         let reopened = state.nodes.filter { host in
             host.isJustReopened && (isEnd || host.opensAt.map { $0 <= now } ?? true)
         }
-        // Remove the label `opensAtLabel`, which marks a host that has just returned from maintenance. Do so only when
-        // no service has a constraint that excludes the host. The reason: when a host's labels change, Docker rejects
-        // all tasks on that host that violate a constraint.
+        // The label `opensAtLabel` marks a host that has just returned from maintenance. Remove that label now, unless
+        // a service still has a constraint that excludes the host. A change of a host's labels makes Docker check all
+        // constraints again. Docker would then reject the tasks of that service on the host.
         for host in reopened
         where !state.services.contains(where: { $0.labels[TemporaryServiceChange.excludeLabel + host.id] != nil }) {
             try await changeHost(host.id, timeout: timeout) { $0.isJustReopened ? $0.spec(.active, owner: nil) : nil }
@@ -99,14 +100,15 @@ extension SwarmCluster {
 }
 
 extension SwarmState {
-    /// Returns the temporary placement constraints that Evenkeel can now remove from the service. A constraint that
-    /// excludes a host can go when tasks may move to the host again, or if a killed drain left it behind. A constraint
-    /// that ties a task to a host can go when the task is back on that host. Both kinds can go if the host has left the
-    /// swarm.
+    /// Returns the temporary placement constraints that Evenkeel can now remove from the service.
+    ///
+    /// One kind of constraint excludes a host. It is removed when tasks may move to the host again, or if it remains
+    /// from a killed drain. The other kind ties a task to a host. It is removed when the task is back on that host.
+    /// Both kinds are removed if the host has left the swarm.
     ///
     /// - Parameters:
     ///   - run: the ID of the current run.
-    ///   - reopened: the hosts to which tasks may move again.
+    ///   - reopened: the hosts that may receive moved tasks again.
     func changesToRevert(
         of service: SwarmService,
         for run: String? = nil,
@@ -131,9 +133,9 @@ extension SwarmState {
 
     private func hasHost(_ id: String) -> Bool { nodes.contains { $0.id == id } }
 
-    /// True if the constraint that keeps a service off this host is a leftover, and can be removed. `owner` is the run
-    /// or user that added the constraint. The constraint stays if `owner` is the current run. It also stays if the host
-    /// is still cordoned by `owner`, because that run may be resumed.
+    /// True if Evenkeel's constraint that keeps a service off this host is no longer needed. `owner` is the run or user
+    /// that added the constraint. The current run still needs its constraints. Another run still needs its constraint
+    /// while it keeps the host cordoned, because that run may be resumed.
     private func isAbandoned(_ host: String, by owner: String, _ run: String?) -> Bool {
         guard let run, owner != run else { return false }
         return !nodes.contains { $0.id == host && $0.labels[SwarmNode.ownerLabel] == owner }

@@ -17,8 +17,8 @@ package final class SwarmCluster: Sendable {
     package let lease: LeaseManager
     /// The latest snapshot from the watch.
     let lastSnapshot = Mutex<Cluster?>(nil)
-    /// The services whose move off a host seemed stuck at the last poll: Swarm had paused the update, and no new task
-    /// was starting. If the next poll shows the same, Evenkeel resumes the move.
+    /// The IDs of the services whose task move seemed stuck at the last poll. Stuck means that Swarm has paused the
+    /// service's update, and no new task is starting. If the next poll shows the same, Evenkeel resumes the move.
     let stalledServices = Mutex<Set<String>>([])
     /// For each uncordoned host that is not fully back in service: the time when Evenkeel began to wait for the host.
     /// The timeout `hostReturnTimeout` counts from this time.
@@ -27,7 +27,7 @@ package final class SwarmCluster: Sendable {
     let imageChecks = Mutex<[String: Bool]>([:])
     /// True after `cancelWaits()`: all code that waits for tasks or hosts must stop waiting at once.
     let isHurried = Atomic<Bool>(false)
-    /// For each service: when Evenkeel last began to move its tasks, and off which host.
+    /// The most recent task move of each service: the host that the tasks had to leave, and the start time.
     let lastMoves = Mutex<[String: (host: String, at: Instant)]>([:])
 
     /// Connects to a Swarm manager over the first route that works.

@@ -10,7 +10,8 @@ package actor AWSCredentialProvider {
 
     private let environment: [String: String]
     private let profile: AWSProfile?
-    /// True if the user has named the profile, so it takes precedence over keys in the environment.
+    /// True if the user has explicitly chosen the AWS profile. The profile then takes precedence over access keys in
+    /// environment variables.
     private let isProfileExplicit: Bool
     private let transport: any AWSTransport
     private let runCommand: CommandRunner
@@ -67,8 +68,8 @@ package actor AWSCredentialProvider {
         if let id = profile["aws_access_key_id"], let secret = profile["aws_secret_access_key"], !profile.needsLogin {
             return AWSCredentials(keyID: id, secret: secret, token: profile["aws_session_token"])
         }
-        // Escape the profile's name for a shell command. Evenkeel runs the AWS CLI to get credentials from roles, SSO
-        // and all other sources that it cannot read itself.
+        // Escape the profile's name, because it becomes part of a shell command for the AWS CLI. Evenkeel cannot read
+        // some credential sources itself, such as roles and SSO. It asks the AWS CLI for those credentials.
         let name = profile.name.replacing("'", with: "'\\''")
         let export = "\(Self.export) --profile '\(name)'"
         guard let command = profile["credential_process"] ?? (profile.needsLogin ? export : nil) else { return nil }
@@ -89,8 +90,8 @@ package actor AWSCredentialProvider {
         return found
     }
 
-    /// Credentials from a web identity token, as EKS service accounts and many CI jobs have (docs.aws.amazon.com, AWS
-    /// SDKs and Tools, "Assume role credential provider").
+    /// Gets credentials in exchange for a web identity token. EKS service accounts and many CI jobs have such a token.
+    /// Source: docs.aws.amazon.com, AWS SDKs and Tools, "Assume role credential provider".
     private func webIdentityCredentials() async throws -> AWSCredentials? {
         guard environment["AWS_WEB_IDENTITY_TOKEN_FILE"] != nil else { return nil }
         return try await credentials(

@@ -91,7 +91,7 @@ package struct ECSAPI: Sendable {
     }
 }
 
-/// The parameters of an ECS request. Each operation uses some of them.
+/// The parameters of all ECS requests. Each ECS operation uses only some of the parameters.
 struct ECSRequest: Encodable, Sendable {
     var cluster: String?
     var clusters: [String]?

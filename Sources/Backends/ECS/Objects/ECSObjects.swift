@@ -44,9 +44,11 @@ struct ContainerInstance: Decodable, Hashable, Sendable {
 
     /// The attribute that names the run which has cordoned the host.
     static let ownerAttribute = "evenkeel.cordoned-by"
-    /// The attribute with the host's SSH address, for users who cannot reach the host by its ID.
+    /// The name of the attribute that stores the host's SSH address. Users set the attribute if SSH cannot reach the
+    /// host by its ID.
     static let addressAttribute = "evenkeel.address"
-    /// The attribute with which a user overrides how many `awsvpc` tasks the host can run.
+    /// The name of an attribute that users can set on a host. The value says how many `awsvpc` tasks the host can run,
+    /// and overrides Evenkeel's estimate.
     static let interfacesAttribute = "evenkeel.awsvpc-tasks"
 
     var name: String { ec2InstanceId ?? containerInstanceArn.split(separator: "/").last.map(String.init) ?? "" }
@@ -54,8 +56,9 @@ struct ContainerInstance: Decodable, Hashable, Sendable {
     /// True if the agent is connected and the host is registered. During or after a failed registration, a host takes
     /// no tasks.
     var isReady: Bool { agentConnected == true && ["ACTIVE", "DRAINING"].contains(status) }
-    /// A machine that has registered with ECS more than once has several container instances. Evenkeel uses the
-    /// instance with the highest rank. A ready instance ranks highest, and then an instance that Evenkeel has cordoned.
+    /// The rank of this container instance among the instances of the same machine. A machine has several instances if
+    /// it has registered with ECS more than once. Evenkeel uses the instance with the highest rank. Ready instances
+    /// come first, and then instances that Evenkeel has cordoned.
     var registrationRank: Int { (isReady ? 2 : 0) + (owner == nil ? 0 : 1) }
     /// True for a machine outside AWS (ECS Anywhere).
     var isExternal: Bool { has("ecs.capability.external") }
@@ -77,7 +80,7 @@ struct CapacityProvider: Decodable, Hashable, Sendable {
     struct AutoScalingGroupProvider: Decodable, Hashable, Sendable { var managedScaling: ManagedScaling? }
 
     var name: String
-    /// Set if AWS maintains the hosts itself.
+    /// Not nil for a provider of the type "ECS Managed Instances". AWS itself maintains the hosts of such a provider.
     var managedInstancesProvider: ManagedInstancesProvider?
     var autoScalingGroupProvider: AutoScalingGroupProvider?
 
@@ -155,9 +158,9 @@ struct ECSService: Decodable, Hashable, Sendable {
         (deployments?.count ?? 0) > 1 || deployments?.contains { $0.rolloutState == "IN_PROGRESS" } ?? false
     }
 
-    /// The limits that ECS observes while it replaces the service's tasks. `least` is the minimum number of healthy
-    /// tasks (`minimumHealthyPercent`, rounded up). `most` is the maximum number of tasks (`maximumPercent`, rounded
-    /// down).
+    /// The limits on the number of tasks while ECS replaces the service's tasks. `least` is the minimum number of
+    /// healthy tasks (`minimumHealthyPercent`, rounded up). `most` is the maximum number of tasks (`maximumPercent`,
+    /// rounded down).
     var limits: (least: Int, most: Int) {
         let minTasks = (desiredCount * (deploymentConfiguration?.minimumHealthyPercent ?? 100) + 99) / 100
         return (minTasks, desiredCount * (deploymentConfiguration?.maximumPercent ?? 200) / 100)

@@ -7,12 +7,12 @@ struct ECSState: Hashable, Sendable {
     var services: [ECSService]
     /// The task definitions, by ARN.
     var definitions: [String: TaskDefinition]
-    /// The capacity providers whose hosts AWS maintains itself.
+    /// The capacity providers of the type "ECS Managed Instances". AWS itself maintains their hosts.
     var managedProviders: Set<String> = []
-    /// The capacity providers that terminate hosts without tasks.
+    /// The capacity providers with managed scaling. They terminate a host when it has no tasks.
     var scalingProviders: Set<String> = []
-    /// The highest number of `awsvpc` tasks ever seen on one host. Keyed by kind of host: its instance type, and
-    /// whether it has a trunk interface.
+    /// For each kind of host: the highest number of `awsvpc` tasks ever seen on one such host. Hosts are of one kind if
+    /// they agree in their instance type and in ENI trunking.
     var interfacesSeen: [String: Int64] = [:]
 
     func instance(named name: String) -> ContainerInstance? { instances.first { $0.name == name } }

@@ -49,8 +49,8 @@ struct ECSServiceMapper {
         )
     }
 
-    /// The reasons why ECS could never finish the drain of a host that has tasks of this service. An example is a
-    /// failed deployment.
+    /// The reasons why ECS cannot move this service's tasks, for example a failed deployment. The drain of a host with
+    /// such a task would never finish.
     private static func obstacles(_ service: ECSService) -> [EvictionRisk] {
         if service.isDaemon { return [] }
         return [deploymentRisk(of: service) ?? deadlockRisk(of: service)].compactMap(\.self)
@@ -74,8 +74,9 @@ struct ECSServiceMapper {
         let (minHealthy, maxTasks) = service.limits
         let count = service.desiredCount
         guard count > 0, !service.startsFirst, minHealthy >= count else { return nil }
-        // Compute the values to suggest to the user: a `maximumPercent` that allows one extra task, and a
-        // `minimumHealthyPercent` that allows one task less. Both account for the rounding by ECS.
+        // Compute two alternative settings to suggest to the user. The first is a `maximumPercent` that allows one
+        // extra task. The second is a `minimumHealthyPercent` that allows one task less. Both account for the rounding
+        // by ECS.
         let enough = ((count + 1) * 100 + count - 1) / count
         let few = (count - 1) * 100 / count
         let consequence = count == 1 ? ", which stops its only task before the new one starts" : " or less"
@@ -95,8 +96,8 @@ struct ECSServiceMapper {
         pod.nodeAffinity = affinity
         pod.evictionRisks = risks
         pod.startsFirst = service.startsFirst
-        // If the service starts a new task first, ECS keeps the old task until the new one runs. The drain of the host
-        // must wait for that.
+        // For some services, ECS starts the new task before it stops the old task. The drain of the host must then wait
+        // until the new task runs.
         pod.waitsForReplacement = service.startsFirst
         if service.placementConstraints?.contains(where: { $0.type == "distinctInstance" }) == true {
             pod.podAntiAffinity = [
@@ -112,7 +113,8 @@ struct ECSServiceMapper {
 }
 
 extension ECSService {
-    /// The capacity providers whose hosts the service's tasks may use. Empty allows all hosts.
+    /// The capacity providers that the service uses. Its tasks may run only on the hosts of these providers. If the set
+    /// is empty, all hosts are allowed.
     fileprivate var providers: Set<String> {
         Set(
             (capacityProviderStrategy ?? []).filter { ($0.weight ?? 0) > 0 || ($0.base ?? 0) > 0 }.map(

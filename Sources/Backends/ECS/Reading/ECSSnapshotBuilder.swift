@@ -54,7 +54,8 @@ struct ECSSnapshotBuilder {
         let definition = state.definitions[task.taskDefinitionArn]
         let node = state.name(of: task.containerInstanceArn)
         if let service = task.service.flatMap({ services[$0] }) { return service.pod(task, on: node, definition) }
-        // A standalone task belongs to no service, so ECS does not replace it after it stops.
+        // This is a standalone task: it belongs to no service, and ECS does not replace it. Name the pod after the
+        // family of its task definition.
         let name = definition?.family ?? task.group?.split(separator: ":").last.map(String.init) ?? "task"
         return Pod(task, namespace: state.cluster.clusterName, name: name, on: node, definition)
     }
@@ -146,8 +147,8 @@ struct ECSSnapshotBuilder {
         return notes
     }
 
-    /// Warnings for instance types for which Evenkeel does not know the maximum number of `awsvpc` tasks. It estimates
-    /// that number from the running tasks.
+    /// Warnings about instance types with an unknown maximum number of `awsvpc` tasks. For these types, Evenkeel
+    /// estimates the maximum from the running tasks.
     private var interfaceNotes: [SnapshotWarning] {
         if state.interfacesSeen.isEmpty { return [] }
         let unknown = state.instances.filter(interfaces.isUnknown)

@@ -1,8 +1,8 @@
 /// The number of `awsvpc` tasks that each host can run. Each such task needs its own network interface.
 ///
-/// ECS rejects further tasks with `RESOURCE:ENI`, but does not report the limit. So this type has a table with a safe
-/// limit for each instance size, such as `large`. A higher observed count, or the host attribute
-/// `evenkeel.awsvpc-tasks`, takes precedence.
+/// When a host has no free interface, ECS rejects tasks with `RESOURCE:ENI`. But ECS does not report the limit. So this
+/// type has a table with a safe limit for each instance size, such as `large`. If Evenkeel has seen more tasks on such
+/// a host, it uses that higher number. Users can also set the limit in the host attribute `evenkeel.awsvpc-tasks`.
 ///
 /// Source: the table of instance types under "Elastic network interface trunking" in the ECS developer guide.
 struct ENILimitsPerHost {
@@ -37,8 +37,8 @@ struct ENILimitsPerHost {
 
     // MARK: Well-known types
 
-    /// The maximum number of `awsvpc` tasks by instance size, without and with a trunk interface. Each is the lowest
-    /// value among the common instance types of that size.
+    /// The maximum number of `awsvpc` tasks for each instance size. `own` applies without ENI trunking, and `trunk`
+    /// applies with it. Each number is the lowest among the common instance types of that size.
     private static let sizes: [Substring: (own: Int64, trunk: Int64)] = [
         "medium": (1, 4), "large": (2, 10), "xlarge": (3, 20), "2xlarge": (3, 40), "4xlarge": (7, 60),
         "8xlarge": (7, 50), "9xlarge": (7, 50), "12xlarge": (7, 50), "16xlarge": (14, 98), "18xlarge": (14, 98),

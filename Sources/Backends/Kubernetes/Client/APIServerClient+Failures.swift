@@ -36,8 +36,8 @@ extension APIServerClient {
         }
     }
 
-    /// The error to report when the server answers 401 and the connection has no TLS. Credentials are never sent
-    /// without TLS.
+    /// The error to report when a server without TLS answers 401. Evenkeel never sends credentials without TLS, so the
+    /// request had none.
     var credentialsWithheld: RequestFailure {
         RequestFailure(
             error: .refused(

@@ -35,9 +35,10 @@ final class APIServerClient: Sendable {
 
     func close() async { await connection.close() }
 
-    /// Returns the base URL, and the address to connect to if that differs from the URL's host.
+    /// Returns the base URL for requests. Also returns the address for the connection, if that address is not the URL's
+    /// host.
     ///
-    /// The URL always has the name that the server's certificate must match.
+    /// The URL's host is always the name that the server's certificate must match.
     private static func connectTarget(
         _ connection: any APIConnection
     ) -> (root: String, place: (host: String, port: Int)?) {
@@ -145,8 +146,9 @@ final class APIServerClient: Sendable {
     /// True if the server rejects the client certificate, or demands one.
     var isClientCertificateRejected: Bool {
         get async {
-            // Do not test the client certificate if the kubeconfig has a credential plugin. The plugin may supply its
-            // own client certificate, which this test would not send.
+            // Skip the test of whether the server rejects the client certificate, if the kubeconfig has a credential
+            // plugin. The plugin may supply its own certificate. The test would not send that certificate, so its
+            // result could be wrong.
             guard baseURL.hasPrefix("https"), plugin == nil else { return false }
             return await tryOrLog {
                 try await HTTPClient(options).isClientCertificateRejected(by: baseURL, within: .seconds(2))

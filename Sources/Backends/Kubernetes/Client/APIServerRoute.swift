@@ -18,7 +18,8 @@ package protocol APIServerRoute: Sendable {
 package protocol APIConnection: Sendable {
     /// The server's URL and the user's credentials.
     var config: Kubeconfig { get }
-    /// The address to connect to instead of the URL's host and port. The certificate must still match the URL.
+    /// If set, the client connects to this address instead of the host and port in the server's URL. The server's
+    /// certificate must still match the URL.
     var address: APIServerHostAndPort? { get }
     /// The server's name in messages.
     var name: String { get }

@@ -109,9 +109,10 @@ final class APITransport: Sendable {
         }
     }
 
-    /// Checks whether a 401 or 403 is permanent, or comes from an API server that is still starting. If the server is
-    /// ready, the request is sent again, and a second denial counts as permanent. A newly started Evenkeel process
-    /// needs this check, because it does not know whether the request was allowed earlier.
+    /// Checks whether a 401 or 403 is permanent. An API server that is still starting may deny requests temporarily. So
+    /// this method asks whether the server is ready, and if so, sends the request again. A second denial counts as
+    /// permanent. A newly started Evenkeel process needs this check, because it has no earlier responses to compare
+    /// with.
     private func confirm(
         _ errorResponse: Response,
         to request: Request,
@@ -121,17 +122,18 @@ final class APITransport: Sendable {
             access.recordUnavailable(at: time.now)
             return errorResponse
         }
-        // Send the request again: the server may have been starting when it answered 401 or 403, and be ready only now.
+        // Send the request again. The server is ready now, but it may still have been starting when it answered 401 or
+        // 403.
         let response = try await client.exchange(request)
         if response.isAllowed == false { access.recordDenied(response.permission(for: request)) }
         return response
     }
 
-    /// Pauses before a retry if the API server is down or starting. Only a command that resumes a run waits for the
-    /// server like this.
+    /// Pauses before a retry if the API server is down or starting. Only a command that resumes a run makes such a
+    /// pause.
     ///
-    /// - Returns: false if the server is ready. The error is then specific to this request, and the usual timeout
-    ///   applies.
+    /// - Returns: true after a pause. False if the server is ready: only this request has a problem, and its usual
+    ///   timeout applies.
     /// - Throws: `ClusterAPIError` when Evenkeel gives up waiting for the server.
     func pausesForServer(after failure: RequestFailure) async throws -> Bool {
         guard let serverWait, serverWait.isActive else { return false }

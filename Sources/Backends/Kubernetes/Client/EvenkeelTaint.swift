@@ -5,7 +5,7 @@ import HTTP
 /// A node taint that Evenkeel sets. An annotation on the node records which run or user has set the taint.
 ///
 /// Other controllers also write to `spec.taints`, and their taints and timestamps must stay unchanged. So Evenkeel uses
-/// a JSON Patch that changes only its own entry, and fails if the node has changed.
+/// a JSON Patch that changes only Evenkeel's taint. The patch fails if the node has changed since it was read.
 struct EvenkeelTaint: Sendable {
     var key: String
     var value: String?

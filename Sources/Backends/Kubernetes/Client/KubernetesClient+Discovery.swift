@@ -19,8 +19,8 @@ extension KubernetesClient {
         try await discover(kind.type.apiVersion, list: "resources", field: "name").contains(kind.plural)
     }
 
-    /// Reads the discovery document at `/apis/<api>`, and returns the value of `field` for each entry of its array
-    /// `list`. Empty if the server has no such document.
+    /// Reads the discovery document at `/apis/<api>`, and returns one field of each entry in an array. The parameter
+    /// `list` names the array, and the parameter `field` names the field. Empty if the server has no such document.
     private func discover(_ api: String, list: String, field: String) async throws -> [String] {
         let request = APITransport.Request(path: "/apis/\(api)", purpose: "get /apis/\(api)")
         return try await retryPolicy.run { () -> [String] in

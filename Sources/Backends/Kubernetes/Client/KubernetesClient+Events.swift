@@ -26,7 +26,8 @@ extension KubernetesClient: EventRecorder {
         )
     }
 
-    /// The object that the Event is about. Nil if the workload is gone, or its kind gets no Events.
+    /// The object that the Event is about. Nil if the workload is gone, or if Evenkeel records no Events for this kind
+    /// of workload.
     private func subject(of notice: NodeMaintenanceEvent) async throws -> EventInvolvedObject? {
         guard let workload = notice.workload else {
             // Like the kubelet, write node Events to the `default` namespace, and use the node's name as its UID.

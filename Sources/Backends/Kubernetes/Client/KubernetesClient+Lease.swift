@@ -3,9 +3,9 @@ import ClusterModel
 import HTTP
 
 extension KubernetesClient: LeaseCapableBackend {
-    /// Evenkeel changes the cluster only if it has renewed its Lease within this time. This time plus the timeout of a
-    /// request is less than the Lease duration. So every write request ends before the Lease can expire and another run
-    /// can take it.
+    /// How long Evenkeel may write to the cluster after a renewal of its Lease. This time plus the timeout of a request
+    /// is less than the Lease duration. So every write request ends before the Lease can expire and another run can
+    /// take it.
     static let leaseFreshness: Duration = .seconds(5)
 
     package var leaseStore: any LeaseStore { KubernetesLeaseStore(client: self) }

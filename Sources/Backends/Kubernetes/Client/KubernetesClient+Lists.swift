@@ -4,8 +4,8 @@ import Foundation
 import Support
 import Synchronization
 
-/// The result of listing all kinds of objects: a snapshot of the cluster, and the state that the watches need to start
-/// from this snapshot.
+/// The result of listing all kinds of objects. Contains a snapshot of the cluster, and the starting state for the
+/// watches.
 struct AllKindsListResult: Sendable {
     var cluster: Cluster
     var eventMapper: WatchEventMapper
@@ -99,7 +99,8 @@ extension KubernetesClient {
     }
 
     /// True if the user should be warned that this kind could not be listed. No warning is needed if the server does
-    /// not serve the kind at all. The server may answer 403 for such a kind too, so after a 403, API discovery decides.
+    /// not serve the kind at all. A 403 is ambiguous, because the server may also answer 403 for such a kind. So after
+    /// a 403, API discovery shows whether the kind is served.
     private func isWorthReporting(_ note: SnapshotWarning, about kind: WatchedResourceKind) async throws -> Bool {
         guard case .notPermitted = note else { return !kind.isListOnly }
         return kind.mayBeAbsent ? try await serves(kind) : true

@@ -5,8 +5,8 @@ import Support
 /// `kube-system/evenkeel-maintenance`.
 extension KubernetesClient: MaintainCommandStateStore {
     private static let recordsName = "evenkeel-maintenance"
-    /// The maximum number of attempts after write conflicts. The records for maintenance windows and for dead nodes
-    /// share one ConfigMap, and may be written at the same time.
+    /// The maximum number of attempts after write conflicts. One ConfigMap holds both the record of maintenance windows
+    /// and the record of dead nodes. So concurrent writes of the two records can conflict.
     private static let maxConflicts = 5
 
     package var maintenanceRecords: (any MaintainCommandStateStore)? { self }

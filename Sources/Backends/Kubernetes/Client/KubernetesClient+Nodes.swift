@@ -92,8 +92,8 @@ extension KubernetesClient: ClusterMaintenanceAPI {
 
     /// True if at most one PDB selects the pod. False if the PDBs cannot be read.
     ///
-    /// An eviction that fails with 500 and no reason has two possible causes: several PDBs, or a server error. Counting
-    /// the PDBs distinguishes the two.
+    /// An eviction can fail with status 500 and an empty `reason`. Then either several PDBs select the pod, or the
+    /// server has an internal error. The number of PDBs shows which cause applies.
     private func hasAtMostOneBudget(_ pod: PodID) async throws -> Bool {
         let namespacePath = "/namespaces/\(pod.namespace)"
         let podRequest = APITransport.Request(path: "/api/v1\(namespacePath)/pods/\(pod.name)", purpose: "get pods")

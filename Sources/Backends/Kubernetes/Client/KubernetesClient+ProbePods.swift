@@ -38,7 +38,7 @@ extension KubernetesClient: ProbePodAPI {
         try await retryPolicy.run { try await self.deleteOnce(pod) }
     }
 
-    /// Creates the probe pod, which tests whether a node can start pods, from its manifest.
+    /// Creates a probe pod from `manifest`. A probe pod tests whether a node can start pods.
     ///
     /// - Returns: nil if the pod's namespace does not exist.
     private func create(_ pod: PodID, _ manifest: String) async throws -> ProbePodCreationResult? {

@@ -6,8 +6,8 @@ import Support
 /// continue the run.
 extension KubernetesClient: RunStateStore {
     private static let name = "evenkeel-campaign"
-    /// The ConfigMap key for the run's state, compressed with gzip. A ConfigMap holds only 1 MiB, and without
-    /// compression a plan and state for 5,000 nodes are larger.
+    /// The ConfigMap key for the run's state, compressed with gzip. A ConfigMap holds only 1 MiB. Without compression,
+    /// the plan and the state for 5,000 nodes would not fit.
     private static let key = "campaign.gz"
     /// The ConfigMap key under which older Evenkeel versions stored the run's state, without compression.
     private static let plainKey = "campaign"
@@ -34,8 +34,8 @@ extension KubernetesClient: RunStateStore {
             guard status.code == 409 || status.code == 404 else {
                 throw status.failure(request, at: self.transport.server)
             }
-            // The conflict may come from an earlier attempt of this write, which succeeded although its response was
-            // lost. If the stored text is the same, treat the write as successful.
+            // An earlier attempt of this write may have succeeded, although its response was lost. That also causes a
+            // conflict. So if the stored text equals the new text, treat the write as successful.
             guard let present = try await self.readRunState(), present.text == text else { return nil }
             return present.version
         }

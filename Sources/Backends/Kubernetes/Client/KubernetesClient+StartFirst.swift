@@ -5,7 +5,8 @@ import Synchronization
 
 /// Moves the only pod of a Deployment without an outage, by a rollout restart.
 ///
-/// The old node is cordoned, so the new pod starts on another node before the old pod ends.
+/// A rollout restart starts the new pod before the old pod ends. The old node is cordoned, so the new pod starts on
+/// another node.
 extension KubernetesClient {
     /// When Evenkeel moves a pod by a rollout restart, it stores the pod's UID in this pod template annotation. The
     /// annotation prevents a second restart for the same pod.

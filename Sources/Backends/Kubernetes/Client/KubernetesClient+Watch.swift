@@ -18,8 +18,8 @@ extension KubernetesClient {
         }
     }
 
-    /// Lists all objects again after a watch has ended, and retries until the server answers. Calls `interrupted` at
-    /// most once: if the watch was lost, or if a list request fails.
+    /// Lists all objects again after a watch has ended, and retries until the server answers. If the watch was lost or
+    /// a list request fails, calls `interrupted`, but only once.
     ///
     /// A 401 or 403 is retried too, because a restarted server may deny all requests for some seconds. If the denial
     /// persists, the error is thrown.
@@ -50,7 +50,7 @@ extension KubernetesClient {
 
     /// The reason why a watch has ended and is not resumed.
     private enum WatchEndReason: Sendable {
-        /// The periodic full list is due. This list corrects anything that a watch has missed.
+        /// It is time to list all objects again. This periodic list corrects anything that a watch has missed.
         case relistDue
         case lost(reason: String)
     }
@@ -76,8 +76,8 @@ extension KubernetesClient {
         }
     }
 
-    /// Polls the ResourceQuotas every minute. A quota may be blocking the replacement pods that the run waits for. If a
-    /// user raises that quota, the run must notice the change.
+    /// Polls the ResourceQuotas every minute. A run waits for the replacements of evicted pods, and a quota may block
+    /// those replacements. If a user raises that quota, the run must notice the change.
     private func pollQuotas(
         since start: [PodResourceQuota],
         until due: Instant,
@@ -163,9 +163,10 @@ extension KubernetesClient {
         return policy
     }
 
-    /// Opens one watch stream for a kind, emits its events, and keeps `version` up to date.
+    /// Opens one watch stream for a kind, and emits its events. Stores the latest `resourceVersion` in `version`.
     ///
-    /// - Returns: the Status with which the server ended the watch, or nil if the stream ended normally.
+    /// - Returns: nil if the stream ended normally. If the server ended the watch with an error, the Status object of
+    ///   that error.
     private func stream(
         _ kind: WatchedResourceKind,
         _ version: inout String,
@@ -192,7 +193,8 @@ extension KubernetesClient {
         return errorResponse.map { APIStatus($0) } ?? ended
     }
 
-    /// Builds a watch request that lasts about a minute, so that a silently dead connection is noticed soon.
+    /// Builds a watch request that the server ends after about a minute. If that end does not arrive, the connection is
+    /// dead. So a dead connection is noticed soon.
     private func request(_ kind: WatchedResourceKind, _ version: String) -> APITransport.Request {
         let seconds = Int64(50 + retryPolicy.jitter() * 20)
         let query = "watch=1&allowWatchBookmarks=true&timeoutSeconds=\(seconds)&resourceVersion=\(version)"

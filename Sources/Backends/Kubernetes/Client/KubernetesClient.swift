@@ -18,8 +18,8 @@ package final class KubernetesClient: Sendable {
     /// safe. The new pod then starts before the old pod stops.
     let startsFirst: Bool
     package let lease: LeaseManager
-    /// The single-pod Deployments that Evenkeel moves by a rollout restart, so that the new pod is Ready before the old
-    /// pod stops. Updated whenever the cluster is listed.
+    /// The single-pod Deployments that Evenkeel moves by a rollout restart instead of an eviction. Their new pod is
+    /// Ready before the old pod stops. The set is updated whenever all objects of the cluster are listed.
     let startFirstDeployments = Mutex<Set<WorkloadID>>([])
     /// A cache of the UIDs of workloads for which Events were recorded.
     let workloadUIDs = Mutex<[WorkloadID: String]>([:])

@@ -8,10 +8,10 @@ struct RetryPolicy: Sendable {
     let jitter: @Sendable () -> Double
     /// The time limit for retries, counted from the first attempt.
     var limit: Duration = .seconds(30)
-    /// True if an unreachable server is retried, because it may only be restarting.
+    /// True if requests are retried while the server is unreachable. The server may only be restarting.
     var waitsForServer = true
-    /// If a command resumes a run, this transport pauses the retries while the API server is down. The pause does not
-    /// count toward `limit`, the time limit for retries.
+    /// The transport that can pause the retries while the API server is down. Such pauses happen only in a command that
+    /// resumes a run. They do not count toward `limit`, the time limit for retries.
     var transport: APITransport?
 
     private static let maxConflicts = 8

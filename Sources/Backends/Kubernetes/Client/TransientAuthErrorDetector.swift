@@ -8,8 +8,8 @@ import Synchronization
 /// moment.
 final class TransientAuthErrorDetector: Sendable {
     private struct State {
-        /// For each kind of request, such as "list pods": true if the API server last allowed it, false if it denied
-        /// it. The entry with the empty key says whether the server authenticated the user.
+        /// For each kind of request, such as "list pods": whether the API server allowed the most recent such request.
+        /// The entry with the empty key says whether the server accepted the user's credentials.
         var verdicts: [String: Bool] = [:]
         /// For each kind of request, such as "list pods": the time of the first 401 or 403 that may still be temporary.
         var deniedSince: [String: Instant] = [:]
@@ -43,8 +43,8 @@ final class TransientAuthErrorDetector: Sendable {
 
     /// Returns true if a request that got a 401 or 403 may succeed on a retry.
     ///
-    /// - Parameter purpose: the kind of request, such as "list pods". Nil if the server does not authenticate the user,
-    ///   and so denies everything.
+    /// - Parameter purpose: the kind of request, such as "list pods". Nil for a 401: the server has rejected the user's
+    ///   credentials, which affects all kinds of request.
     func isDenialTemporary(_ purpose: String?, at now: Instant) -> Bool {
         state.withLock { record in
             let isRecent = record.lastUnavailable.map { now < $0 + Self.startupTime } ?? false

@@ -78,8 +78,7 @@ extension WatchEventMapper.WatchedObjectCache {
 }
 
 extension KubernetesObjectCollector {
-    /// The listed objects that are reported one by one, each as its own `ClusterChange`. Examples are nodes, pods and
-    /// PDBs.
+    /// The objects of the new list that each need their own `ClusterChange`. Examples are nodes, pods and PDBs.
     fileprivate var objects: [ParsedKubernetesObject] {
         let workloads = owners.controllers.values.map { ParsedKubernetesObject.controller($0) }
         let claims = storage.claims.values.map { ParsedKubernetesObject.claim($0) }

@@ -25,8 +25,9 @@ final class WatchEventMapper: Sendable {
         var nodes: Set<String>
         var budgets: Set<BudgetID>
         var namespaces: Set<String>
-        /// The version that each API server behaves as, by node: its emulated version, or else its release. A server
-        /// has no entry if its pod spec does not show the version.
+        /// The effective version of each API server, by node name. This is the version in `--emulated-version` if that
+        /// flag is set, and otherwise the server's own version. A server has no entry if its pod spec does not show the
+        /// version.
         var servers: [String: Version]
     }
 
@@ -36,7 +37,8 @@ final class WatchEventMapper: Sendable {
 
     /// Creates a mapper that starts from the listed objects in `collector`.
     ///
-    /// - Parameter fence: is notified of each change of the holder of Evenkeel's Lease.
+    /// - Parameter fence: blocks Evenkeel's writes after the loss of its Lease. The mapper tells `fence` when the Lease
+    ///   holder changes.
     init(_ collector: KubernetesObjectCollector, fence: LeaseWriteGuard? = nil) {
         self.fence = fence
         let owners = collector.ownersWithNodeFeatures
@@ -63,8 +65,9 @@ final class WatchEventMapper: Sendable {
 
     /// Runs `body` under a lock, so that only one watch at a time computes and emits changes.
     ///
-    /// When a controller changes, the controller's watch also emits the controller's pods, from the last known state.
-    /// Without the lock, an outdated pod could be emitted after a newer event from the pod watch.
+    /// Two watches can emit the same pod. The pod watch emits the current pod. The watch of a controller, such as a
+    /// Deployment, emits cached copies of the controller's pods. Without the lock, an outdated copy could be emitted
+    /// after the current pod.
     func serialized<Value: Sendable>(_ body: () throws -> Value) rethrows -> Value {
         try emitLock.withLock { _ in try body() }
     }
@@ -152,9 +155,9 @@ extension WatchEventMapper.WatchedObjectCache {
         return pod
     }
 
-    /// Returns the changes after a workload controller has changed. The controller's pods are reported as changed too.
-    /// The reason: Evenkeel derives each pod's workload, and the spec of its future replacement pod, from the
-    /// controller.
+    /// Returns the changes after a workload controller, such as a Deployment, has changed. Evenkeel derives two things
+    /// from the controller: each pod's workload, and the spec of each pod's replacement. So the controller's pods are
+    /// reported as changed too.
     private mutating func changes(by controller: WorkloadController, gone: Bool) -> [ClusterChange] {
         let (id, workload) = (controller.workload.id, controller.workload(startingFirst: owners.startsFirst))
         let (earlier, present) = (owners.controllers[id], gone ? nil : controller)
@@ -175,7 +178,8 @@ extension WatchEventMapper.WatchedObjectCache {
         pods[id.namespace, default: [:]].values.filter { read in
             guard let owner = read.pod.owner else { return false }
             let ownerID = WorkloadID(kind: owner.kind, namespace: id.namespace, name: owner.name)
-            // If a ReplicaSet is not known yet, its name prefix decides whether it belongs to this Deployment.
+            // The pod's ReplicaSet may not be known yet. In that case, assume that the ReplicaSet belongs to this
+            // Deployment if its name starts with the Deployment's name.
             return ownerID == id || owners.controllers[ownerID].map { $0.parent == id } ?? owner.name.hasPrefix(id.name)
         }.sorted { $0.pod.id.name < $1.pod.id.name }
     }
@@ -206,8 +210,8 @@ extension WatchEventMapper.WatchedObjectCache {
         return reported.sorted { $0.key < $1.key }.map { .effectiveServerVersion(node: $0.key, $0.value) }
     }
 
-    /// Handles a watch event for a leader election Lease. Returns a change only if the set of nodes with a leader has
-    /// changed. Most events are just renewals, which happen every few seconds.
+    /// Handles a watch event for a leader election Lease. Most events are just renewals, which happen every few
+    /// seconds. So a change is returned only if the leaders now run on a different set of nodes.
     private mutating func changes(by lease: LeaderLease, gone: Bool) -> [ClusterChange] {
         guard lease.isElection else { return [] }
         var after = leaders

@@ -90,7 +90,7 @@ struct WatchedResourceKind: Sendable, Hashable {
         }
     }
 
-    /// The kinds that determine from which nodes a volume can be used.
+    /// The kinds of objects that show which nodes can use a volume.
     static var storageKinds: [WatchedResourceKind] {
         optional.filter { ["PersistentVolume", "StorageClass", "CSINode"].contains($0.type.kind) }
     }

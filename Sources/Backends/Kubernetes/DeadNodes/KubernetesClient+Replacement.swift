@@ -74,8 +74,8 @@ extension KubernetesClient: NodeReplacementAPI {
         }
     }
 
-    /// The metadata to copy to the replacement node. Omits labels that volumes use for node affinity, because the
-    /// volumes' data stays on the old node.
+    /// Returns the metadata to copy to the replacement node. Omits labels that appear in the node affinity of a volume.
+    /// The data of such a volume stays on the old node, so the replacement node must not match the affinity.
     private func traits(of node: String, for replacementNode: String) async throws -> CustomNodeMetadata {
         var collector = KubernetesObjectCollector()
         for kind in WatchedResourceKind.storageKinds {
@@ -84,8 +84,8 @@ extension KubernetesClient: NodeReplacementAPI {
         return try await customMetadata(of: node, for: replacementNode).without(labels: collector.storage.nodeKeys)
     }
 
-    /// Returns the custom labels, taints and annotations of the old node. Uses the copy that Evenkeel has saved if the
-    /// node is deleted, or has rejoined under the same name.
+    /// Returns the custom labels, taints and annotations of the old node. Evenkeel saves a copy of them before it
+    /// deletes a node. That copy is used if the node is gone, or has rejoined under the same name.
     private func customMetadata(of node: String, for replacementNode: String) async throws -> CustomNodeMetadata {
         try await writeRetryPolicy.run {
             if node != replacementNode, let seen = try await self.annotatedNode(node) { return seen.traits }

@@ -1,8 +1,8 @@
 import ClusterModel
 
 extension Array where Element: Equatable {
-    /// Removes duplicates: of several objects with the same name, only the last one stays. Returns the names for which
-    /// the duplicates were not equal.
+    /// Removes duplicates: if several objects have the same name, only the last one stays. Returns the names of those
+    /// duplicates that differed in their content.
     mutating func keepLatest<Name: Hashable>(by name: KeyPath<Element, Name>) -> [Name] {
         var positions: [Name: Int] = [:]
         var different: [Name] = []
@@ -31,10 +31,10 @@ extension [Pod] {
         var name: (UInt64, UInt64, UInt64, UInt64)
     }
 
-    /// Sorts the pods by namespace and name. Sorts in place, so that the pods of a large cluster are never copied. Of
-    /// several pods with the same name, only the last one stays.
+    /// Sorts the pods by namespace and name. Sorts in place, so that the pods of a large cluster are never copied. If
+    /// several pods have the same name, only the last one stays.
     ///
-    /// - Returns: the IDs for which the duplicates were not equal.
+    /// - Returns: the IDs of those duplicates that differed in their content.
     mutating func orderByName() -> [PodID] {
         let ranks = ranksOfNamespaces
         var order = indices.map { index in
@@ -50,7 +50,7 @@ extension [Pod] {
         return dropEarlierOnes()
     }
 
-    /// Indexed by pod: the position of its namespace in the sorted list of namespaces.
+    /// For each pod in this array: the position of the pod's namespace among all namespaces, sorted by name.
     private var ranksOfNamespaces: [UInt32] {
         let starts = indices.filter { $0 == 0 || !self[$0].sharesTemplate(with: self[$0 - 1]) }
         let names = Set(starts.map { self[$0].id.namespace }).sorted()

@@ -1,5 +1,5 @@
-/// A set of JSON field names, indexed by the length of the name for speed. Before the parser skips a field, it checks
-/// in such a set that the field is known. That happens about twenty times for each pod.
+/// A set of JSON field names. For speed, the names are indexed by their length. Before the parser skips a field, it
+/// looks up the field's name in such a set, to detect unknown fields. That happens about twenty times for each pod.
 struct JSONFieldNameSet: Sendable {
     private let byLength: [[StaticString]]
 
@@ -58,9 +58,10 @@ extension JSONFieldNameSet {
 }
 
 extension JSONCursor {
-    /// Parses a value that contains selectors. Skips the whole value if a selector has an unknown operator.
+    /// Parses a JSON value that contains label selectors or node selectors. Skips the whole value if a selector's
+    /// `operator` field has an unknown value.
     ///
-    /// - Returns: the unknown operator, if any.
+    /// - Returns: the unknown value of `operator`, if any.
     mutating func readOrSkip(_ read: (inout JSONCursor) throws -> Void) throws -> String? {
         let start = self
         do {
@@ -76,7 +77,8 @@ extension JSONCursor {
 
     /// Skips the value of a JSON field that Evenkeel does not parse.
     ///
-    /// - Returns: the field's name if the name is not in `known` and the value is not empty; otherwise nil.
+    /// - Returns: the field's name if the field is unknown and has a non-empty value; otherwise nil. The parameter
+    ///   `known` lists the known fields.
     mutating func skip(_ name: JSONStringSlice, knowing known: JSONFieldNameSet) throws -> String? {
         let isKnown = known.contains(name)
         let isUsed = try isKnown || !isBlank()

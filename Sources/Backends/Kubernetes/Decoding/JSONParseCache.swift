@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Caches the values that the objects in one JSON buffer have in common, so that each is parsed once.
+/// Caches parsed values that occur in many objects of one JSON buffer. So each such value is parsed only once.
 ///
 /// The cache holds pointers into the buffer, and must not outlive it.
 final class JSONParseCache {
@@ -62,10 +62,11 @@ final class JSONParseCache {
             if let folder = folders.hostFolder { pod.hostFolder = folder }
         }
         let make = PodSpecAtCreation(pod, reading, self)
-        // To save time, the next pod may be parsed as a copy of this pod. Three kinds of pod cannot be copied. A pod
-        // with ephemeral volumes has claim names that depend on the pod's name. For a static pod, the container
-        // commands must be read. A pod with `hostPath` or `emptyDir` volumes is copied only if a controller created it
-        // from a template, because volume mounts are not compared.
+        // To save time, the parser can copy this pod if the next pod's JSON is nearly the same. Three kinds of pod must
+        // not be copied. The first has ephemeral volumes, whose claim names depend on the pod's name. The second is a
+        // static pod, because its container commands must be read. The third has `hostPath` or `emptyDir` volumes, but
+        // does not come from a controller's template. Its volume mounts may differ from those of the next pod, and the
+        // parser does not compare mounts.
         let areFoldersAlike = !hasFolders || pod.owner?.recreatesPods == true
         let isReusable = reading.ephemeralVolumes.isEmpty && !pod.isMirror && areFoldersAlike
         previousPod = isReusable ? currentPod?.finished(pod, make, at: cursor) : nil
@@ -89,8 +90,8 @@ final class JSONParseCache {
     /// can then be parsed as a copy of this pod, even if this value differs.
     func skip(_ cursor: inout JSONCursor) throws { try variableField(.ignored, &cursor) { try $0.skip() } }
 
-    /// Skips a JSON field that Evenkeel does not parse. Returns the field's name if the name is not in `known` and the
-    /// value is not empty.
+    /// Skips a JSON field that Evenkeel does not parse. Returns the field's name if the field is unknown and has a
+    /// non-empty value. The parameter `known` lists the known fields.
     func skip(_ cursor: inout JSONCursor, _ name: JSONStringSlice, knowing known: JSONFieldNameSet) throws -> String? {
         if !known.contains(name) { return try cursor.skip(name, knowing: known) }
         try skip(&cursor)
@@ -103,7 +104,8 @@ final class JSONParseCache {
 
     func noteReadySince(_ moment: JSONStringSlice) { currentPod?.assignField(moment, .readySince) }
 
-    /// Releases the memory pages before the cursor, which are mostly no longer needed.
+    /// Frees the memory pages of the input file that lie before the cursor. The parser has passed these pages, and
+    /// rarely needs them again.
     func releasePages(_ cursor: JSONCursor) { pages?.release(before: cursor.offset) }
 
     /// Reads a string that many objects share, such as a namespace or a node name.

@@ -67,14 +67,14 @@ extension KubernetesObjectCollector {
         (serverPods.values.map { $0.emulated(server?.release) } + [server?.emulated]).compactMap(\.self).min()
     }
 
-    /// The extended resources that pods request. They are needed only to count the devices of DeviceClasses, so the set
-    /// is empty if the cluster has none.
+    /// The extended resources that pods request. Evenkeel needs them only to count the devices of DeviceClasses. So the
+    /// set is empty if the cluster has no DeviceClass.
     private var requestedResources: Set<String> {
         devices.classes.isEmpty ? [] : pods.reduce(into: []) { $0.formUnion($1.requests.extended.keys) }
     }
 
-    /// The index of all workload controllers, with `resizesPods` filled in. The kubelet versions decide whether pods
-    /// can be resized in place.
+    /// The index of all workload controllers. Its property `resizesPods` says whether the cluster can resize pods in
+    /// place, and is derived here from the kubelet versions.
     var ownersWithNodeFeatures: WorkloadControllerIndex {
         var owners = owners
         let versions = nodes.compactMap(\.kubeletVersion)
@@ -84,8 +84,9 @@ extension KubernetesObjectCollector {
 
     private mutating func resolvePodOwners(_ owners: WorkloadControllerIndex) {
         let changesNextPods = owners.changesReplacements
-        // Consecutive pods in the list often have the same template. `first` is the first pod of the current group of
-        // such pods, as it was parsed. The following pods are compared with it.
+        // Consecutive pods in the list often have the same template, and form a group. `first` is an unchanged copy of
+        // the first pod in the current group. The following pods are compared with `first`, to see whether they belong
+        // to the group.
         var first: Pod?
         for index in pods.indices {
             if let first, pods[index].sharesTemplate(with: first) {
@@ -102,8 +103,8 @@ extension KubernetesObjectCollector {
         podOrigins = []
     }
 
-    /// The admission webhooks for which the collected objects show whether the webhook's Service exists. The other
-    /// webhooks are omitted.
+    /// The admission webhooks whose Service is known to exist, or known to be missing. A webhook is omitted if the
+    /// collected objects show neither.
     private var webhooksWithKnownServiceState: [AdmissionWebhook] {
         webhooks.compactMap { webhook in
             guard let service = webhook.service, knowsWhetherExists(of: service) else { return nil }
@@ -120,8 +121,8 @@ extension KubernetesObjectCollector {
         }
     }
 
-    /// True if the collected objects show whether this Service exists. That is possible even if no Services were
-    /// collected: if the Service's namespace is missing, the Service cannot exist.
+    /// True if the collected objects show whether this Service exists. They do if any Services were collected. They
+    /// also do if the Service's namespace is known to be missing, because the Service then cannot exist.
     private func knowsWhetherExists(of service: PodID) -> Bool {
         !services.isEmpty || !namespaces.isEmpty && namespaces[service.namespace] == nil
     }
@@ -170,8 +171,8 @@ extension KubernetesObjectCollector {
 }
 
 extension Pod {
-    /// True if the controller would create the same replacement pod for this pod as for `twin`, a pod with the same
-    /// template.
+    /// True if this pod and `twin` would get equal replacement pods from their controller. `twin` is a pod with the
+    /// same template.
     fileprivate func hasSameReplacement(_ twin: Pod) -> Bool {
         // A StatefulSet applies new revisions by pod ordinal, so its pods may get different replacements.
         !twin.hasDifferentReplacement && owner?.kind != "StatefulSet" && isFinished == twin.isFinished

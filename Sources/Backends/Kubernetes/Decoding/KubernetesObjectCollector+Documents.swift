@@ -14,8 +14,8 @@ extension KubernetesObjectCollector {
     private struct DocumentHeader {
         var type = KubernetesObjectType()
         var hasItems = false
-        /// The position of `items` in the JSON, for a second pass. Set only if the parser reached `items` before it
-        /// knew the kind of the items.
+        /// The position of `items` in the JSON. Set only if `items` comes before the list's `kind`, and the kind of the
+        /// items is still unknown. The parser then returns to this position later.
         var items: JSONCursor?
         var server: JSONCursor?
         /// If the document is a watch event: the event's `type`. The property `changed` then holds the position of the
@@ -95,8 +95,8 @@ extension KubernetesObjectCollector {
         }
     }
 
-    /// Reads, for each node, the images that pods use with `imagePullPolicy: Never` and that the node does not have. An
-    /// Evenkeel snapshot stores only these names, instead of each node's full image list.
+    /// Reads each node's missing images. An image is missing if a pod uses it with `imagePullPolicy: Never`, but the
+    /// node does not have it. An Evenkeel snapshot stores only these names, instead of each node's full image list.
     private mutating func readMissingImages(_ cursor: inout JSONCursor) throws {
         guard try cursor.peek() == .object else { return try cursor.skip() }
         try cursor.object { missingImages[$1.text] = Set(try $0.strings()) }
@@ -112,8 +112,8 @@ extension KubernetesObjectCollector {
         return try cursor.map().compactMapValues { Version($0) }
     }
 
-    /// Reads an additional list of an Evenkeel snapshot. If `areAPIs` is true, the list has the deprecated APIs that
-    /// are in use. Otherwise it has the kinds that could not be listed when the snapshot was taken.
+    /// Reads one of two additional lists in an Evenkeel snapshot. If `areAPIs` is true, reads the deprecated APIs that
+    /// are in use. Otherwise reads the object kinds that Evenkeel could not list for the snapshot.
     private mutating func readFindings(_ cursor: inout JSONCursor, areAPIs: Bool) throws {
         guard try cursor.peek() == .array else { return try cursor.skip() }
         for fields in try cursor.list({ try $0.map() }) {
@@ -125,8 +125,8 @@ extension KubernetesObjectCollector {
         }
     }
 
-    /// Reads a JSON document that has no `kind`. The document may be the output of `kubectl version`, a watch event, or
-    /// objects that a client library wrote without their kind.
+    /// Reads a JSON document that has no `kind`. The document may be the output of `kubectl version`, or a watch event.
+    /// It may also come from a client library, because such libraries often omit `kind`.
     private mutating func readWithoutKind(
         _ header: DocumentHeader,
         from start: JSONCursor,

@@ -9,12 +9,13 @@ struct KubernetesObjectCollector: Sendable {
     var lastReport: Instant?
     /// The names of each node's images. A node has no entry if its images are unknown.
     var images: [String: Set<String>] = [:]
-    /// For each node: the images that pods use with `imagePullPolicy: Never` and that the node does not have. An
-    /// Evenkeel snapshot stores only these names, instead of the full lists in `images`.
+    /// The missing images of each node. An image is missing if a pod uses it with `imagePullPolicy: Never`, but the
+    /// node does not have it. An Evenkeel snapshot stores only these names, instead of the full lists in the property
+    /// `images`.
     var missingImages: [String: Set<String>] = [:]
     var pods: [Pod] = []
-    /// For each collected pod, at the same index: the data with which the pod was created, such as its containers. The
-    /// indices no longer match after the pods are sorted.
+    /// The spec of each collected pod at the time of its creation, such as its containers. This array has the same
+    /// order as the array of pods, but only until the pods are sorted.
     var podOrigins: [PodSpecAtCreation] = []
     var owners = WorkloadControllerIndex()
     var budgets: [DisruptionBudget] = []
@@ -34,8 +35,8 @@ struct KubernetesObjectCollector: Sendable {
     var server: APIServerVersion?
     /// The API server pods, by node.
     var serverPods: [String: APIServerPod] = [:]
-    /// The version of the API server on each node, as an Evenkeel snapshot stores it. The snapshot omits the pod images
-    /// from which the versions were read.
+    /// The version of the API server on each node, read from an Evenkeel snapshot. Normally the version comes from the
+    /// image of the server's pod, but a snapshot omits those images.
     var snapshotServerVersions: [String: Version] = [:]
     /// The etcd version, by node.
     var etcdVersions: [String: Version] = [:]
@@ -44,13 +45,14 @@ struct KubernetesObjectCollector: Sendable {
     var services: [PodID: Labels] = [:]
     /// The Services that are reachable from outside the cluster.
     var externalServices: Set<PodID> = []
-    /// The Services and PersistentVolumes that refer to a host, by host name or address.
+    /// For each host name or address: the Services and PersistentVolumes that refer to that host.
     var dependents: [String: Set<String>] = [:]
     /// The name of each workload's HorizontalPodAutoscaler.
     var autoscalers: [WorkloadID: String] = [:]
     /// The ResourceQuotas that can reject pods.
     var quotas: [PodResourceQuota] = []
-    /// The object kinds that the input contains and that Evenkeel supports. An empty list of a kind counts too.
+    /// The supported object kinds that occur in the input. A kind is included even if the input has only an empty list
+    /// of that kind.
     var kinds: Set<String> = []
     var notes: Set<SnapshotWarning> = []
     /// Signs that the snapshot file is incomplete.
@@ -65,7 +67,9 @@ struct KubernetesObjectCollector: Sendable {
     private var recent: (type: KubernetesObjectType, isKnown: Bool, hasAuthor: Bool, hasAddresses: Bool) =
         (KubernetesObjectType(), false, false, false)
 
-    /// - Parameter keepsObjects: true to keep the objects for a snapshot.
+    /// Creates an empty collector.
+    ///
+    /// - Parameter keepsObjects: true to also keep the JSON of the objects, for writing a snapshot file.
     init(keepsObjects: Bool = false) { keptObjects = keepsObjects ? SnapshotObjectsJSON() : nil }
 
     /// Reads one object, and skips it if its kind is not needed.
@@ -95,9 +99,9 @@ struct KubernetesObjectCollector: Sendable {
         "Pod", "ReplicaSet", "Node", "Lease", "Endpoints", "EndpointSlice", "Event", "Job",
     ]
 
-    /// Records the API version in the object's `last-applied-configuration` annotation, if a Kubernetes release removes
-    /// that version. The object's own `apiVersion` does not show what the user wrote, because the server converts
-    /// objects.
+    /// Finds the API version that the user wrote in the object's manifest. Records that version if some Kubernetes
+    /// release removes it. The version comes from the `last-applied-configuration` annotation. The object's own
+    /// `apiVersion` may differ, because the API server converts objects.
     ///
     /// - Returns: the API version of the user's manifest, or nil if it is unknown.
     private mutating func noteVersion(_ type: KubernetesObjectType, _ cursor: JSONCursor) -> String? {

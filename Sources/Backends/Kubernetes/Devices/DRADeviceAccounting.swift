@@ -1,10 +1,10 @@
 import ClusterModel
 
-/// Counts the Dynamic Resource Allocation devices that nodes offer and pods claim. Devices are grouped by the
-/// `DeviceFilter` (the selectors of a request) that accepts them.
+/// Counts the Dynamic Resource Allocation devices that nodes offer and pods claim. The selectors of a device request
+/// form a `DeviceFilter`, and devices are counted for each filter.
 ///
-/// Two filters may accept some of the same devices. A claim is then counted for both filters, because the scheduler may
-/// allocate one of these shared devices to it.
+/// Two filters may accept the same device. The scheduler may allocate that device to a claim of either filter. So such
+/// a claim is counted for both filters.
 struct DRADeviceAccounting {
     private let objects: DRAObjectIndex
     private let requested: Set<String>
@@ -13,8 +13,8 @@ struct DRADeviceAccounting {
     private var users: [ClaimID: Int] = [:]
     private var filterIndices: [DeviceFilter: Int] = [:]
     private var names: [String] = []
-    /// Further extended resource names by which pods can request the same group of devices. The key is the index of the
-    /// `DeviceFilter` that defines the group.
+    /// Pods may request the same group of devices under several extended resource names. This property holds the
+    /// additional names. The key is the index of the group's `DeviceFilter`.
     private var aliases: [Int: [String]] = [:]
     /// For each pod: how many devices it requests from each group of devices. The inner key is the index of the
     /// `DeviceFilter` that defines the group.
@@ -149,8 +149,8 @@ extension DRADeviceAccounting {
         )
     }
 
-    /// The devices that are allocated to ResourceClaims which Evenkeel has not counted for any pod. These devices are
-    /// in use, so they are not free for other pods.
+    /// The devices of the ResourceClaims that Evenkeel has not counted for any pod. These devices are allocated, so
+    /// they are not free for other pods.
     private func takenByOthers() -> Set<DeviceID> {
         let counted = Set(
             wanted.keys.flatMap { pod in

@@ -80,7 +80,7 @@ struct DeviceFilter: Hashable, Sendable {
     }
 
     /// Returns the device attributes that the CEL expressions mention. Returns all attributes if there are no
-    /// expressions, or if an expression uses a CEL macro.
+    /// expressions, or if an expression uses a CEL macro such as `exists`.
     private func mentionedAttributes(_ traits: [String: String]) -> [String: String] {
         let usesMacro = expressions.contains { text in Self.macros.contains { text.contains($0) } }
         if expressions.isEmpty || usesMacro { return traits }

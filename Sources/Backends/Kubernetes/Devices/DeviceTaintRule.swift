@@ -26,8 +26,9 @@ struct DeviceTaintRule: Hashable, Sendable {
         }
     }
 
-    /// True if the rule taints this device. Evenkeel ignores the selectors by device class and by CEL expression, which
-    /// the alpha API has. So too many devices may count as tainted, which only makes a plan more cautious.
+    /// True if the rule taints this device. The alpha API can also select devices by class or by CEL expression.
+    /// Evenkeel ignores these two selectors, and so may treat too many devices as tainted. That only makes a plan more
+    /// cautious.
     func taints(_ device: DeviceID) -> Bool {
         guard let selector, effect != "None" else { return false }
         let fields = [("driver", device.driver), ("pool", device.pool), ("device", device.name)]

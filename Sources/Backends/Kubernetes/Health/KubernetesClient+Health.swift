@@ -26,7 +26,7 @@ extension KubernetesClient: ClusterHealthSource {
 
     /// The deprecated APIs that clients have used since the API server started.
     ///
-    /// - Throws: `ClusterAPIError`; `refused` if the user may not read the server's metrics.
+    /// - Throws: `ClusterAPIError`. The error is `.refused` if the user may not read the server's metrics.
     package func deprecatedAPIs() async throws -> [DeprecatedAPI] { try await metrics().0 }
 
     /// Reads the ConfigMaps in which kubeadm stores its own configuration and that of the kubelets and kube-proxy. A
@@ -61,7 +61,8 @@ extension KubernetesClient: ClusterHealthSource {
         return evidence
     }
 
-    /// Checks the API server's `/readyz` once. A 401 or 403 counts as ready.
+    /// Checks the API server's `/readyz` once. If the user may not read this endpoint (401 or 403), the server is
+    /// assumed to be ready.
     ///
     /// - Throws: `ClusterAPIError` if the server does not answer.
     package func isReady() async throws -> Bool {
@@ -157,8 +158,8 @@ extension KubernetesClient: ClusterHealthSource {
                 if let size = EtcdSizeMetric.bytes(metric: text) { bytes = max(bytes ?? 0, size) }
                 return true
             }
-            // Ignore a 404 from the metrics endpoint. The health report does not mention APIs that the server does not
-            // serve.
+            // Ignore a 404 from the metrics endpoint. It means that the server does not offer metrics, and the health
+            // report does not list that as a problem.
             if let errorResponse, errorResponse.status != 404 {
                 throw APIStatus(errorResponse).failure(request, at: self.transport.server)
             }

@@ -55,7 +55,8 @@ extension UnsafeBufferPointer<UInt8> {
         return index
     }
 
-    /// The length of the common prefix of the bytes at two offsets, at most `limit`.
+    /// Compares the bytes that start at the offsets `one` and `other`. Returns the length of their common prefix, at
+    /// most `limit`.
     func commonPrefixLength(_ one: Int, _ other: Int, upTo limit: Int) -> Int {
         guard let baseAddress else { return 0 }
         let limit = Swift.min(limit, count - Swift.max(one, other))

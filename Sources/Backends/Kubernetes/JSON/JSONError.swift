@@ -4,15 +4,15 @@ struct JSONError: Error, Hashable, CustomStringConvertible {
         /// The input ends in the middle of a value.
         case truncated
         case unexpected(String)
-        /// A selector uses an operator that Evenkeel does not know, instead of `In`, `Exists` and so on. The operator
-        /// probably comes from a newer Kubernetes.
+        /// A label selector or node selector has an unknown value in its `operator` field. Known values are `In`,
+        /// `Exists` and so on. The value probably comes from a newer Kubernetes.
         case unknownOperator(String)
     }
 
     var kind: Kind
     /// The byte offset, counted from 0.
     var offset: Int
-    /// The line and the column count from 1. The column counts bytes.
+    /// The line of the error. Lines and columns are counted from 1, and columns count bytes.
     var line: Int
     var column: Int
     /// The Kubernetes object that contains the error, for example `Pod shop/web-1`.

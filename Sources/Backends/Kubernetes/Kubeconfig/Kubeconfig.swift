@@ -20,12 +20,13 @@ package struct Kubeconfig: Sendable, Hashable {
     package var plugin: CredentialPlugin?
     /// True if the kubeconfig has credentials that are not sent, because the server's URL is not https.
     private(set) var withholdsCredentials = false
-    /// The cluster entry's extension for credential plugins, as JSON.
+    /// The kubeconfig extension `client.authentication.k8s.io/exec` of the cluster, as JSON. It configures the
+    /// credential plugin.
     var pluginConfig: String?
     /// The URL of an HTTP or SOCKS5 proxy to the server.
     package var proxy: String?
 
-    /// A certificate or key in PEM format, and its origin for messages.
+    /// A certificate or key in PEM format. Also records where it was read from, for error messages.
     package struct PEMData: Sendable, Hashable {
         package var pem: String
         package var source: String
@@ -34,8 +35,8 @@ package struct Kubeconfig: Sendable, Hashable {
     /// Loads a kubeconfig.
     ///
     /// - Parameters:
-    ///   - path: one file, or several separated by colons as in `$KUBECONFIG`. The first file that defines a name wins.
-    ///     Missing files are skipped if one file exists.
+    ///   - path: one file, or several separated by colons as in `$KUBECONFIG`. If several files define the same name,
+    ///     the first file wins. Missing files are skipped, but at least one file must exist.
     ///   - context: nil for the current-context.
     package static func load(path: String, context: String? = nil) throws(KubeconfigError) -> Kubeconfig {
         let paths = path.split(separator: ":").map(String.init)

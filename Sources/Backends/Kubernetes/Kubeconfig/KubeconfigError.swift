@@ -10,8 +10,8 @@ package enum KubeconfigError: Error, Hashable, Sendable {
     /// supported alternative.
     case unsupported(String, what: String, instead: String = "a client certificate or a token")
     case unreadable(String, file: String)
-    /// A kubeconfig that was read from another machine, such as a node, refers to a file, a program or a proxy.
-    /// Evenkeel cannot use these on the local computer.
+    /// The kubeconfig was read from another machine, such as a node. It refers to a file, a program or a proxy on that
+    /// machine. Evenkeel cannot use these on the local computer.
     case notSelfContained(String, what: String)
 
     static func summary(of error: any Error) -> String {

@@ -46,7 +46,7 @@ struct KubeconfigResolver {
 
     private func addUser(_ name: String, to config: inout Kubeconfig) throws(KubeconfigError) {
         let (named, configPath) = try find(name, "user", \.users, \.name)
-        // A user entry without a value has no credentials.
+        // A `users` entry of the kubeconfig may have only a name. Such a user has no credentials.
         let user = try read(named.user, of: configPath) ?? KubeconfigFile.UserEntry()
         if let unsupported = user.unsupported { throw KubeconfigError.unsupported(configPath, what: unsupported) }
         if isRemote, user.exec != nil {

@@ -28,7 +28,7 @@ enum PerClusterExecPluginConfigs {
         return configs
     }
 
-    /// Converts YAML values that JSON cannot represent to strings.
+    /// Converts a YAML value for use in JSON. A value that JSON cannot represent becomes a string.
     private static func jsonCompatible(_ value: Any) -> Any {
         switch value {
         case let object as [AnyHashable: Any]:

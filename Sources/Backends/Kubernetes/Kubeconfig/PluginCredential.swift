@@ -23,7 +23,7 @@ struct PluginCredential: Sendable {
         expires = text("expirationTimestamp").flatMap { Instant(text: $0) }
     }
 
-    /// True if the credential is valid for more than one more minute.
+    /// True if the credential stays valid for longer than the next 60 seconds.
     func isFresh(at now: Instant) -> Bool { expires.map { now + .seconds(60) < $0 } ?? true }
 
     /// Prepares the plugin's client certificate and key for TLS, and stores them in `identity`.
@@ -50,7 +50,8 @@ actor PluginCredentialCache {
         self.time = time
     }
 
-    /// Returns the cached credential, or runs the plugin. Concurrent requests share one execution.
+    /// Returns the cached credential, or runs the plugin to get a new one. Concurrent callers wait for the same plugin
+    /// process.
     func credential() async throws -> PluginCredential {
         if let cached, cached.isFresh(at: time.now) { return cached }
         let task = pendingFetch ?? Task { [plugin] in try await Self.fetch(plugin) }

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Signs that a snapshot file lacks data which the API always returns.
+/// Signs that a snapshot file is incomplete: it lacks data that the Kubernetes API always returns.
 struct SignsOfIncompleteSnapshot: Hashable, Sendable {
     /// True if the pod list has a `continue` token, so more pages exist.
     var hasMorePods = false

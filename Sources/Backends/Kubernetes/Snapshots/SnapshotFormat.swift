@@ -2,7 +2,8 @@ import Foundation
 
 /// The format of a snapshot file, detected from its first bytes.
 enum SnapshotFormat: Hashable {
-    /// JSON that starts at this offset. Any text before it is terminal output.
+    /// The file contains JSON that starts at this offset. Any text before the JSON is terminal output, such as a shell
+    /// prompt.
     case json(at: Int)
     case yaml(at: Int)
     /// UTF-16 text, as some shells write redirected output.
@@ -54,8 +55,8 @@ enum SnapshotFormat: Hashable {
     ///
     /// - Parameter prefix: the start of a line that is not empty.
     private static func format(of prefix: String, from offset: Int, line: Int, isFirst: Bool) -> SnapshotFormat? {
-        // A `[` does not always start a JSON array: a log line may also begin with `[`. So on every line but the first,
-        // `{`, white space or the end of the line must follow.
+        // A `[` may start a JSON array or a log line. On the first line, assume an array. On later lines, assume an
+        // array only if `{`, white space or the line's end follows.
         let isArray =
             prefix.hasPrefix("[") && (isFirst || prefix.dropFirst().first.map { $0 == "{" || $0.isWhitespace } ?? true)
         if prefix.hasPrefix("{") || isArray { return .json(at: offset) }

@@ -10,8 +10,8 @@ package enum SnapshotReader {
     /// A file may be compressed, and may contain lists, single objects, or several documents. In a folder or archive, a
     /// file without Kubernetes objects is skipped with a note.
     ///
-    /// - Parameter startsFirst: true if a Deployment with a single pod starts the replacement pod before the old pod
-    ///   stops, where that is safe.
+    /// - Parameter startsFirst: true to move the only pod of a Deployment by a rollout restart, if that is safe. The
+    ///   new pod then starts before the old pod stops.
     package static func read(
         paths: [String],
         startsFirst: Bool = false,

@@ -38,8 +38,8 @@ struct AgentCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            // If a self-update has installed a new Evenkeel executable, switch to it. Do so before reading the
-            // settings, which may need the new version.
+            // The agent may have installed a newer Evenkeel executable earlier. If so, replace this process with that
+            // executable. Do so before reading the settings, because only the newer version may understand them.
             if !trial { selfUpdate.execSelected(arguments) }
             let settings = try clusterOptions.settings()
             let agent = try await agent(settings)
@@ -61,8 +61,8 @@ struct AgentCommand: AsyncParsableCommand {
         }
     }
 
-    /// Does the agent's work once. First checks for dead nodes (nodes whose machine has failed), and then for new
-    /// orders (signed remote instructions). A failure of the first check does not prevent the second.
+    /// Does the agent's work once. First checks for nodes whose machine has failed. Then checks for new orders (signed
+    /// remote instructions), even if the first check has thrown an error.
     private func checkOnce(_ agent: RemoteSiteAgent, _ machines: DeadMachineMonitor) async throws {
         var failure = agent.cluster.connectionError
         do { if failure == nil { try await machines.check(once: true) } } catch {
@@ -134,10 +134,10 @@ struct AgentCommand: AsyncParsableCommand {
     }
 
     /// Returns the cluster's details, such as its name and ID. If the cluster is unreachable, returns the last known
-    /// details. The agent must then still send reports, and accept that an order (a signed remote instruction) is
-    /// revoked.
+    /// details. So the agent can still send reports, and a remote user can still revoke an instruction.
     ///
-    /// While a new Evenkeel executable is being tested after a self-update, an unreachable cluster is an error instead.
+    /// There is one exception. After a self-update, the agent tests its new executable. During that test, an
+    /// unreachable cluster is an error.
     private func cluster(_ settings: Settings, known: AgentClusterInfo?) async throws -> AgentClusterInfo {
         do { return try await clusterOptions.withBackend(settings) { try await Self.cluster(of: $0, settings) } } catch
             where !trial && !Task.isCancelled

@@ -20,8 +20,8 @@ final class APIServerRouteOverSSH: APIServerRoute {
     private let files: [String]
     private let context: String?
     private let shell: SSHNodeShell
-    /// True once a connection through this SSH tunnel has succeeded. After that, a failure may be temporary, because
-    /// the node that the tunnel goes through may be in maintenance.
+    /// True once a connection through this SSH tunnel has succeeded. Later failures may be temporary, because the
+    /// tunnel's node may be in maintenance.
     private let hasConnected = Atomic<Bool>(false)
 
     var name: String { target.node }

@@ -25,8 +25,8 @@ extension ClusterOptions {
     ) async throws -> any ClusterBackend {
         let isConnecting = AtomicFlag()
         defer { isConnecting.lower() }
-        // Tell the user when a connection to the API fails and another route is tried, but only during the first
-        // connection. Later, such notes would disturb the progress output of the run.
+        // If a connection to the API fails, Evenkeel tries another route. Print a note about that only while connecting
+        // for the first time. Later notes would disturb the progress output of the run.
         let note: @Sendable (String) -> Void = { reason in
             if isConnecting.isRaised { Console.printNote("note: \(reason); trying another route") }
         }
@@ -53,8 +53,8 @@ extension ClusterOptions {
         )
     }
 
-    /// Returns the name under which the cluster's runs are recorded. Nil if the name cannot be determined without
-    /// connecting to the cluster.
+    /// Returns the cluster name that Evenkeel uses in its records of runs. Nil if finding the name would need a
+    /// connection to the cluster.
     func localClusterName(_ settings: Settings) -> String? {
         if let name = settings.cluster { return name }
         guard swarm(settings) == nil, compose(settings) == nil, ecs(settings) == nil else { return nil }

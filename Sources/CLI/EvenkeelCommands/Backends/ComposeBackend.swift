@@ -71,8 +71,8 @@ struct ShellControlledLoadBalancer: ComposeLoadBalancer {
         throw ClusterAPIError.unexpected("balancer.\(key) for \(host): \(failure)")
     }
 
-    /// True if every load balancer has at least one of the hosts configured. The load balancer commands from the
-    /// settings may run on several machines, and each machine may have its own load balancer.
+    /// True if every load balancer knows at least one of these hosts. There may be several load balancers, because the
+    /// settings can list several load balancer machines.
     func knowsAny(of hosts: [String]) async throws -> Bool {
         guard let known = settings.hasHostScript else { return true }
         for target in commandTargets {

@@ -58,8 +58,8 @@ actor DashboardJournalReader {
         (runID, self.location, self.time) = (run, location, time)
     }
 
-    /// Selects the run that the dashboard shows. If the user has named no run, each call selects the latest run, which
-    /// may have started since the last call.
+    /// Selects the run that the dashboard shows. If the user has named no run, each call selects the latest run. So the
+    /// dashboard switches to a new run when one starts.
     func open() async throws {
         let runs = try await journal.runs()
         let record = try JournalLocation.pick(runID, of: runs, in: journal.file)

@@ -15,8 +15,8 @@ struct DashboardRequestHandler: Sendable {
     private let report: @Sendable () async throws -> String?
     private let time: any WallClock
     private let openStreams = ServerSentEventStreamTracker()
-    /// A secret that is part of the URL. It protects the dashboard, because other users of the same computer can reach
-    /// the port too.
+    /// A secret that is part of the dashboard's URL. Other users of the same computer can reach the port, but cannot
+    /// open the dashboard without the secret.
     private let secret: String
 
     private static let interval = Duration.milliseconds(500)
@@ -73,7 +73,7 @@ struct DashboardRequestHandler: Sendable {
     private func streamEvents(_ write: HTTPPageResponse.Write) async throws {
         openStreams.add(1)
         defer { openStreams.add(-1) }
-        // The delay in milliseconds before a browser reconnects.
+        // Tell the browser to reconnect after 1000 milliseconds if the connection is lost.
         try await write("retry: 1000\n\n")
         var shown: DashboardState?
         var lastSentAt = time.now

@@ -12,8 +12,10 @@ struct DashboardServer: Sendable {
     /// The default port is fixed, so that users can remember it and forward it with `ssh -L`.
     static let defaultPort = 7420
 
-    /// - Parameter address: the address to listen on. Nil for the default port on localhost, or a free port if that is
-    ///   taken.
+    /// Opens the listening socket, and returns the dashboard's server.
+    ///
+    /// - Parameter address: the address to listen on. If nil, the default port on localhost is used. If that port is
+    ///   taken, any free port is used.
     static func open(_ reader: DashboardJournalReader, at address: String?) async throws -> DashboardServer {
         let server = try server(at: address)
         let handler = DashboardRequestHandler(

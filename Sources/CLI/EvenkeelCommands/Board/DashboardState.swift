@@ -47,7 +47,8 @@ struct DashboardState: Hashable, Sendable {
 
     /// One maintenance phase of a node, drawn as a bar.
     struct PhaseBar: Hashable, Sendable, Encodable {
-        /// The phase that the bar shows: `drain`, `service` (the playbook), `reboot`, `verify`, `return` or `recovery`.
+        /// The maintenance phase that the bar shows: `drain`, `service`, `reboot`, `verify`, `return` or `recovery`. In
+        /// the phase `service`, the playbook is executed.
         var part: String
         var from: Int64
         /// The end of the phase, in milliseconds since 1970. Nil while the phase is in progress.

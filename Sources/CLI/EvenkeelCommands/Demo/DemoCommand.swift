@@ -88,8 +88,8 @@ struct DemoCommand: AsyncParsableCommand {
         return (pace.map { ["--pace", $0.rawValue] } ?? []) + volume
     }
 
-    /// Throws if the state folder holds an unfinished run. An interrupted demo leaves such a run. That run cannot be
-    /// resumed, and would block the run of a new demo.
+    /// Throws if the state folder contains an unfinished run, for example from an interrupted demo. Such a run cannot
+    /// be resumed, and would block the new demo.
     private static func requireNoUnfinishedRun(in record: String) async throws {
         guard let journal = tryOrLog({ try JournalLocation(state: record).journal() }),
             let last = try await journal.runs().first

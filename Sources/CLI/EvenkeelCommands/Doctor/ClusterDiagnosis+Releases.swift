@@ -18,13 +18,14 @@ extension ClusterDiagnosis {
     /// The number of upcoming minor versions to check.
     private static let minorsToCheck = 2
 
-    /// Reports what must change before upgrades to the next minor versions. A problem gets the severity `broken` if it
-    /// blocks `plan upgrade` to the next minor version, and the user has not accepted it. Other problems are warnings.
+    /// Reports what must change before upgrades to the next minor versions. A problem that blocks `plan upgrade` to the
+    /// next minor version gets the severity `broken`. Other problems, and problems that the user has accepted, are
+    /// warnings.
     ///
     /// - Parameters:
-    ///   - report: the health report. Its deprecated APIs are reported elsewhere, but are included in the number of
-    ///     needed changes.
-    ///   - waivers: the findings that the user has accepted, without expired ones.
+    ///   - report: the health report. Another check reports its deprecated APIs. This function only adds them to the
+    ///     number of needed changes.
+    ///   - waivers: the findings that the user has accepted. Expired acceptances are not included.
     mutating func checkNextReleases(_ cluster: Cluster, _ report: HealthReport, waivers: [Waiver]) {
         guard system == "Kubernetes", let server = cluster.currentVersion, server.major == 1 else { return }
         let servers = cluster.controlPlane.servers.keys.sorted()
@@ -116,9 +117,9 @@ extension ClusterDiagnosis {
         )
     }
 
-    /// Warns if the control plane has the `--emulated-version` flag. The flag is expected during a trial upgrade: the
-    /// new binaries behave like the old version, so that a rollback stays possible. After any other upgrade, the flag
-    /// silently keeps the cluster at the old minor version.
+    /// Warns if the control plane has the `--emulated-version` flag. With this flag, new binaries behave like the old
+    /// version. An upgrade with `--trial` sets the flag on purpose, so that a rollback stays possible. After any other
+    /// upgrade, the flag silently keeps the cluster at the old minor version.
     mutating func checkEmulatedVersion(_ cluster: Cluster) {
         guard let flags = EmulatedVersionFlags(in: cluster) else { return }
         guard let emulated = cluster.emulatedVersion else {

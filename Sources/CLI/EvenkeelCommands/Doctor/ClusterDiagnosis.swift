@@ -24,7 +24,8 @@ struct ClusterDiagnosis: Encodable {
     var checksPassed: Int
     /// Summary lines about additional checks, such as those over SSH.
     var notes: [String] = []
-    /// The readiness for the next Kubernetes releases. Empty for other orchestrators.
+    /// How ready the cluster is for an upgrade to each of the next Kubernetes releases. Empty for Swarm and other
+    /// orchestrators.
     var nextReleases: [UpgradeReadiness] = []
     private(set) var findings: [Problem] = []
     /// The orchestrator's wording, such as "pod" or "task".
@@ -203,8 +204,8 @@ struct ClusterDiagnosis: Encodable {
         }
     }
 
-    /// Finds Ready nodes that still have the out-of-service taint. The command that added the taint may have been
-    /// stopped before it could remove the taint.
+    /// Finds Ready nodes that still have the out-of-service taint. The drain of a powered-off node adds this taint, and
+    /// removes it later. If that drain is interrupted, the taint may remain.
     private mutating func checkOutOfServiceTaints(_ cluster: Cluster) {
         for node in cluster.nodes where node.ready && node.isOutOfService {
             add(

@@ -2,8 +2,8 @@ import BackendAPI
 import ClusterModel
 
 extension ClusterHealthSource {
-    /// Collects the data that only the checks before an upgrade need. If some data cannot be read, the plan lists the
-    /// checks that were skipped for that reason.
+    /// Collects the cluster data for the checks before an upgrade. If some data cannot be read, the checks that need it
+    /// are skipped. The plan then lists the skipped checks.
     func preUpgradeFacts() async throws -> PreUpgradeClusterFacts {
         var evidence = try await configuration()
         do {

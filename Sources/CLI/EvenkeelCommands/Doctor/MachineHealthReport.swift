@@ -7,7 +7,7 @@ struct MachineHealthReport: Sendable {
     var facts: [String: NodeFacts]
     /// The status of each etcd member, by the name of its node.
     var etcd: [String: EtcdStatusReport]
-    /// The configuration from the nodes, such as the kubelet's, that only the checks before an upgrade need.
+    /// Configuration that was read from the nodes, such as the kubelet's. Only the checks before an upgrade use it.
     private(set) var evidence = PreUpgradeNodeConfigs()
     /// One line for each check that could not run, with the reason.
     var failedChecks: [String]
@@ -18,8 +18,8 @@ struct MachineHealthReport: Sendable {
         self.failedChecks = failedChecks
     }
 
-    /// Reads facts such as disk space and clock skew from every node, and the etcd status from the nodes that may run
-    /// an etcd member.
+    /// Reads facts such as disk space and clock skew from every node. Also reads the etcd status from each node that
+    /// may run an etcd member.
     static func read(_ runner: ParallelNodeRunner, of cluster: Cluster) async throws -> MachineHealthReport {
         let members = cluster.datastore == Cluster.etcd ? Set(cluster.controlPlane.members.keys) : []
         let etcdNodes = members.union(cluster.possibleEtcdMembers)

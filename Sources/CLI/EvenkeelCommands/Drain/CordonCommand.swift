@@ -77,8 +77,9 @@ struct UncordonCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
-    /// The run or user whose cordons the command may remove; by default the current user. Nil selects nodes that were
-    /// cordoned without Evenkeel. The user writes `none` for that case, or the older `nobody`.
+    /// The command removes only the cordons that this run or user has set. The default is the current user. Nil selects
+    /// nodes that were cordoned without Evenkeel. On the command line, nil is written as `none`, or as the older
+    /// `nobody`.
     private var cordonOwner: String? { ["none", "nobody"].contains(owner) ? nil : owner ?? CurrentUser.name }
 
     func run() async throws {

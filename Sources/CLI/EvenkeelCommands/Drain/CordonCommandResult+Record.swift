@@ -42,9 +42,8 @@ extension CordonCommandResult {
         } catch { Console.printNote("evenkeel: no record says that the nodes are cordoned: \(error)") }
     }
 
-    /// Records that a user has uncordoned nodes by hand. The nodes were left cordoned by a manual drain, or by a
-    /// finished or aborted run. Nothing is recorded for a run that can still be resumed, because such a run checks its
-    /// nodes itself.
+    /// Records that a user has uncordoned nodes by hand. A manual drain, or a finished or aborted run, had left these
+    /// nodes cordoned. The journal of a resumable run is not changed, because such a run checks its nodes itself.
     ///
     /// - Parameters:
     ///   - run: who had cordoned the nodes: a run's ID, or a user's name after a manual drain.

@@ -36,8 +36,8 @@ struct ManualCordon {
         let nodes = try await change(names, for: "uncordon") {
             try await uncordon($0, $1, of: owner)
         } settle: {
-            // Wait until the uncordoned nodes accept pods again. Normally a run does this waiting, but `evenkeel
-            // uncordon` works without a run.
+            // Wait until the uncordoned nodes accept pods again. During a run, the run itself waits for that. `evenkeel
+            // uncordon` has no run, so it must wait here.
             try await backend.waitForReturningNodes()
         }
         return CordonCommandResult(kind: "Uncordon", nodes: nodes)
@@ -111,21 +111,20 @@ struct ManualCordon {
         return try await removeOutOfServiceTaint(on: node, of: wanted, after: state(name, outcome))
     }
 
-    /// Detects a leftover `evenkeel.io/cordoned-by` annotation. It is left over if Evenkeel cordoned the node, and
-    /// another tool then uncordoned the node.
+    /// Returns the run or user in a stale `evenkeel.io/cordoned-by` annotation. The annotation is stale if the node is
+    /// no longer cordoned, for example after `kubectl uncordon`.
     ///
-    /// Returns the run or user that the leftover annotation names. Returns a name only if `wanted` is that same name,
-    /// or is the current user. Otherwise returns nil.
+    /// - Parameter wanted: must equal the name in the annotation, or the current user's name. Otherwise the result is
+    ///   nil.
     private func staleOwner(of node: Node?, _ wanted: String?) -> String? {
         guard let node, !node.unschedulable, let owner = node.cordonOwner else { return nil }
         return [owner, CurrentUser.name].contains(wanted) ? owner : nil
     }
 
-    /// Removes the annotations that Evenkeel set when it cordoned the node. They are left over if another tool has
-    /// uncordoned the node.
+    /// Removes Evenkeel's cordon annotations from a node that another tool has uncordoned.
     ///
-    /// The leftover annotations would keep autoscalers from removing the node. Also, Evenkeel would attribute the
-    /// node's next cordon to the run or user in the old annotation.
+    /// These stale annotations would keep autoscalers from removing the node. They would also name the wrong run or
+    /// user when the node is cordoned again.
     private func removeStaleAnnotations(
         of owner: String,
         from name: String,
@@ -161,8 +160,8 @@ struct ManualCordon {
         return result
     }
 
-    /// Removes the out-of-service taint, which remains if the drain of a powered-off node was killed halfway. No
-    /// regular pod runs on a node with this taint.
+    /// Removes the out-of-service taint, which keeps regular pods off the node. The drain of a powered-off node sets
+    /// this taint. The taint remains if that drain is killed halfway.
     private func removeOutOfServiceTaint(
         on node: Node?,
         of wanted: String?,

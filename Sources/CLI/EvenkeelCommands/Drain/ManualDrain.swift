@@ -142,7 +142,8 @@ extension SQLiteJournal {
 }
 
 extension RunUpdate {
-    /// True for a progress update that only makes sense in a full run, not in a manual drain.
+    /// True if a manual drain does not show this progress update. Such an update only makes sense when a plan is
+    /// executed.
     fileprivate var isIrrelevantForDrain: Bool {
         switch self {
         case .event(.verified, _), .event(.retired, _), .event(.waveFinished, _), .event(.finished, _): true

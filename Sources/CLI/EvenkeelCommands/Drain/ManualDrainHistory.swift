@@ -6,8 +6,8 @@ import Rollout
 import Storage
 import Support
 
-/// Reads the drains that users started by hand on this computer, to find nodes that a user may have forgotten to
-/// uncordon.
+/// Reads the history of the manual drains that were started on this computer. It shows nodes that a user may have
+/// forgotten to uncordon.
 enum ManualDrainHistory {
     /// A node that a user has drained, and that Evenkeel has not uncordoned since.
     struct CordonedNode: Hashable, Sendable {
@@ -15,14 +15,15 @@ enum ManualDrainHistory {
         /// The user who drained or cordoned the node, as `USER@HOST`.
         var who: String
         var at: Instant
-        /// False if the node was only cordoned.
+        /// True if the user has drained the node. False if the user has only cordoned it.
         var wasDrained = true
     }
 
     /// The maximum number of recorded drains to read, starting with the newest. Older drains are ignored.
     private static let maxRecords = 50
 
-    /// Returns the nodes that users have drained or cordoned by hand, and that Evenkeel has not uncordoned since.
+    /// Returns the nodes that users have drained or cordoned by hand. Omits the nodes that Evenkeel has uncordoned
+    /// since then.
     ///
     /// - Parameter journal: the path of the cluster's journal of runs. The journal of manual drains is in the same
     ///   folder.

@@ -25,8 +25,8 @@ struct NodeMetadataCopier {
         return NodeMetadataCopyResult(node: node, from: old, changed: !dryRun && !gained.isEmpty, added: gained)
     }
 
-    /// Refuses to copy `NoExecute` taints that pods on the node do not tolerate. Kubernetes would delete those pods,
-    /// ignoring all PDBs.
+    /// Throws if a pod on the node does not tolerate one of the `NoExecute` taints to copy. Kubernetes would delete
+    /// that pod, ignoring all PDBs.
     private func refuseEvictingTaints(_ missing: CustomNodeMetadata, from node: String, in cluster: Cluster) throws {
         guard !missing.taints.isEmpty, let seen = cluster.node(node) else { return }
         var changed = cluster

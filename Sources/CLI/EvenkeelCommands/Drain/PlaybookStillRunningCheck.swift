@@ -13,8 +13,8 @@ struct PlaybookStillRunningCheck: Sendable {
     private let become: SSHSettings.PrivilegeEscalation
     private let sudoPassword: String?
 
-    /// The timeout for asking the node over SSH whether a playbook step is executing. Without a timeout, an unreachable
-    /// node could not be uncordoned.
+    /// The timeout for asking the node over SSH whether a playbook step is executing. Without a timeout, `evenkeel
+    /// uncordon` would hang on an unreachable node.
     private static let timeout: Duration = .seconds(10)
 
     /// Creates the check, which logs in to nodes over SSH.

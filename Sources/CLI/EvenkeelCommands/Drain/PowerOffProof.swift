@@ -54,8 +54,8 @@ struct PowerOffProof: Hashable, Sendable {
         return "by `\(command)`, and it does not answer over SSH"
     }
 
-    /// Tries an SSH connection to the node's own address, and expects no response, because the machine should be
-    /// powered off. Throws in every other case.
+    /// Confirms that the node's machine is off: an SSH connection to its address must get no response. Throws in every
+    /// other case.
     ///
     /// A refused connection, a wrong key or a refused login shows that the machine is still on. An unknown host name or
     /// a failing jump host does not show whether the machine is off.

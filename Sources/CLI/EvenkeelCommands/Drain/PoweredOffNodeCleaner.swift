@@ -4,7 +4,7 @@ import Execution
 import NodeAccess
 import Support
 
-/// Removes a powered-off node's pods and etcd member in a real cluster, through the cluster's API and over SSH.
+/// Removes the pods and the etcd member of a powered-off node. Uses the cluster's API and SSH.
 struct PoweredOffNodeCleaner: DeadNodeCleanupOperations {
     /// The pending removal of the node's etcd member. A dead member still counts toward the quorum, so etcd may not
     /// survive another failure until the member is removed.

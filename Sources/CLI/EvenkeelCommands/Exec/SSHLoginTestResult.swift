@@ -6,8 +6,8 @@ import SSH
 
 /// The result of testing the SSH login and root access on all nodes.
 struct SSHLoginTestResult: Sendable {
-    /// The SSH login name from the command-line options. If nil, the login name is the one that a plain `ssh NODE`
-    /// would use.
+    /// The SSH login name from the command-line options. If nil, Evenkeel uses the same login name as a plain `ssh
+    /// NODE`.
     var user: String?
     var nodes = 0
     /// The nodes on which the login or root access failed, with the reason.

@@ -31,7 +31,8 @@ struct DeadMachineMonitor {
         }
     }
 
-    /// Checks for dead machines until the cluster is unreachable, or the settings no longer have `deadMachines`.
+    /// Watches the cluster, and checks repeatedly for nodes whose machine has failed. Stops when the cluster is
+    /// unreachable, or when `deadMachines` is removed from the settings. With `once`, stops after the first check.
     func check(once: Bool) async throws {
         let settings = try live.settings()
         guard settings.deadMachines != nil else { return }
@@ -56,7 +57,7 @@ struct DeadMachineMonitor {
     }
 
     /// Returns the ID of the run that holds Evenkeel's Lease (its lock on the cluster). The ID is the first word of the
-    /// Lease's holder name. The ID stays the same if another computer continues the run.
+    /// Lease's holder name. The rest of that name is dropped, because it changes if another computer continues the run.
     private static func lockHolder(of backend: any ClusterBackend) async throws -> String? {
         guard let lock = try await backend.lock(), !lock.isExpired else { return nil }
         return String(lock.holder.prefix { $0 != " " })

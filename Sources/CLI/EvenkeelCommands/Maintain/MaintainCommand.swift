@@ -121,8 +121,9 @@ struct MaintainCommand: AsyncParsableCommand {
                     "the next window opens at \(ZonedTimeFormatter.system(from: opening).shortTime(opening, now: SystemWallClock().now))"
                 )
             }
-            // While sleeping, check every second whether a user has asked to pause maintenance. The request must be
-            // saved in the cluster quickly, because it would be lost if the pod that runs Evenkeel were deleted.
+            // While sleeping, check every second whether a user has asked to pause maintenance. Evenkeel may run in a
+            // pod, and would lose the request if that pod were deleted. So the request must be saved in the cluster
+            // quickly.
             let end =
                 MonotonicWallClock().now + min(next.since(SystemWallClock().now), MaintenanceScheduler.pollInterval)
             let known = tool.pauseRequest

@@ -8,15 +8,17 @@ import Storage
 import Support
 import Synchronization
 
-/// Gives unattended maintenance access to the real settings file, state folder and cluster.
+/// Connects `evenkeel maintain` to the real settings file, state folder and cluster.
 final class RealScheduledMaintenanceContext: ScheduledMaintenanceContext {
     private struct State {
-        /// The last settings that could be read. If the settings file becomes unreadable, these settings still say
-        /// which hooks (webhooks or commands) to notify.
+        /// The settings from the last successful read of the settings file. If the file becomes unreadable, Evenkeel
+        /// still knows which hooks (webhooks or commands) to notify.
         var settings: Settings
-        /// The records of unattended maintenance as they are stored in the cluster, by record name.
+        /// `evenkeel maintain` saves its state as named text records. This property holds each record as it is stored
+        /// in the cluster.
         var stored: [String: String] = [:]
-        /// The records of unattended maintenance as this process has written them to the state folder, by record name.
+        /// `evenkeel maintain` saves its state as named text records. This property holds each record as this process
+        /// last wrote it to the state folder.
         var written: [String: String] = [:]
     }
 
@@ -123,8 +125,8 @@ final class RealScheduledMaintenanceContext: ScheduledMaintenanceContext {
                 try await $0.maintenanceRecords?.maintenanceRecord(named: name)
             }
         } catch ClusterAPIError.denied {
-            // The user may not read the run state in the cluster. Ignore this error here. A later attempt to write the
-            // run state fails too, and that failure is reported.
+            // The user lacks the permission to read the run state in the cluster. Ignore this error here. A later
+            // attempt to write the run state fails too, and that failure is reported.
             return nil
         }
     }

@@ -125,8 +125,8 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
         return order
     }
 
-    /// Returns the nodes in a snapshot file, to check a node selector against them. If the file is unreadable, only
-    /// prints a warning, because the remote cluster's Evenkeel agent checks the selector again.
+    /// Returns the nodes in a snapshot file, so that a node selector can be checked against them. An unreadable file
+    /// only causes a warning. The Evenkeel agent in the remote cluster checks the selector again anyway.
     private static func nodes(inSnapshot file: String) -> [Node] {
         do { return try Cluster(snapshots: [file], startsFirst: false).nodes } catch {
             Console.printNote("evenkeel: the selector is not checked against a snapshot that cannot be read: \(error)")
@@ -178,8 +178,8 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
         return report
     }
 
-    /// Returns the two values that a new order (a signed instruction for a remote agent) needs: the target cluster's
-    /// identity, and a serial number. Both come from the command-line options, or from the agent's last report.
+    /// Returns the target cluster's identity and the serial number for a new order. An order is a signed instruction
+    /// for a remote Evenkeel agent. Both values come from the command-line options, or from the agent's last report.
     private func clusterAndSerial(at now: Instant) async throws -> (cluster: String, serial: Int) {
         let last = try await lastReport(at: now)
         guard let cluster = clusterID ?? last?.identity, let serial = serial ?? last.map({ $0.serial + 1 }) else {

@@ -91,11 +91,12 @@ struct ChosenPlaybook: Sendable {
 }
 
 extension EmbeddedPlaybook {
-    /// The folder of the playbook file. Relative paths of files to upload are resolved against this folder.
+    /// The folder of the playbook file. Relative paths of files to upload start at this folder.
     ///
-    /// Evenkeel searches for the playbook file in three places, because the plan may have been made on another
-    /// computer. First: its location at the time of planning. Second: its path, relative to the working folder. Third:
-    /// its file name in the working folder.
+    /// The plan may have been made on another computer, so Evenkeel tries three locations for the playbook file:
+    /// 1. The file's location at the time of planning.
+    /// 2. The file's path from the plan, relative to the working folder.
+    /// 3. A file of the same name in the working folder.
     var uploadFolder: String {
         let planned = plannedFile
         let candidates = [planned, URL(fileURLWithPath: file), URL(fileURLWithPath: planned.lastPathComponent)]
@@ -112,8 +113,8 @@ extension EmbeddedPlaybook {
     /// Returns a warning if the playbook file was edited after planning. The run ignores such edits, and uses the copy
     /// in the plan.
     ///
-    /// - Parameter abortCommand: the command with which the user must abort the run before planning again; nil if no
-    ///   abort is needed.
+    /// - Parameter abortCommand: the command that aborts the run, so that the user can plan again. Nil if no abort is
+    ///   needed.
     /// - Returns: nil if the file is unchanged, or does not exist on this computer.
     func changeWarning(abortCommand: String?) -> String? {
         let path = URL(fileURLWithPath: plannedFile.path).resolvingSymlinksInPath().path

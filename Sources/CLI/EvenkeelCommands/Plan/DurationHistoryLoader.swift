@@ -17,7 +17,7 @@ struct DurationHistoryLoader: Sendable {
     ///
     /// - Parameters:
     ///   - state: the folder in which runs are recorded, if the user has named one.
-    ///   - cluster: the name under which the cluster's runs are recorded; nil if unknown.
+    ///   - cluster: the cluster's name in the records of its runs; nil if unknown.
     init(
         state: String? = nil,
         cluster: ClusterIdentity? = nil,

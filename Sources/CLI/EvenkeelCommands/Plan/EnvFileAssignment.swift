@@ -1,10 +1,10 @@
 import Support
 
-/// Parses a line `NAME=VALUE` from an environment file. A shell may read the same file, so a line is rejected if `sh`
-/// would get a different value than Evenkeel.
+/// Parses a line `NAME=VALUE` from an environment file. A shell may read the same file. So Evenkeel rejects a line if
+/// `sh` would read a different value from it.
 ///
-/// There is one exception: an unquoted value that is not a single shell word, such as `two words` or `a&b`. The meaning
-/// of such a value is clear, so Evenkeel takes it literally.
+/// There is one exception: unquoted values such as `two words` or `a&b`. A shell would split them, but their meaning is
+/// clear. Evenkeel takes them literally.
 struct EnvFileAssignment {
     let name: String
     let value: String
@@ -43,11 +43,11 @@ struct EnvFileAssignment {
         let isOneWord = !value.replacing(/'[^']*'|"[^"]*"|\\./, with: "").contains(/[ \t&|<>()'"]/)
         // Reject a value with quotes or a backslash, because a shell would drop these characters.
         let hasQuoting = isOneWord && value.contains(/['"\\]/)
-        // Reject a value that is followed by a `#` comment. Older Evenkeel releases read the comment as part of the
-        // value, so dropping it could silently change a secret.
+        // Reject a value that is followed by a `#` comment. Older Evenkeel releases treated the comment as part of the
+        // value. If this release dropped the comment, a secret could change without notice.
         let hasComment = text[value.endIndex...].contains("#")
-        // Reject a value that a shell would read differently. The shell would see an empty value, expand a tilde, drop
-        // a semicolon, or set a second variable.
+        // Reject a value that a shell would read differently. Examples are `A= x` (empty value), `A=~/x` (expanded
+        // tilde), `A=x;` (dropped semicolon) and `A=x B=y` (second variable).
         let hasSyntax = value.contains(/^[ \t]|(^|:)~(\/|$)|;$|[ \t;][A-Za-z_][A-Za-z0-9_]*=/)
         let isAmbiguous = hasQuoting || hasComment || hasSyntax || value.indices.contains { isExpansion(value[$0...]) }
         if isAmbiguous { throw UserError("a shell would not take this value as it stands: \(advice)") }

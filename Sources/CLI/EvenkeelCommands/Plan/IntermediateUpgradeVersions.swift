@@ -2,8 +2,8 @@ import ClusterModel
 import Planning
 import Support
 
-/// The versions that an upgrade passes on its way to the target version, as given by `--through`. Each is a patch
-/// release of an earlier minor version.
+/// The intermediate versions of an upgrade over several minor versions, from the option `--through`. For example, an
+/// upgrade from 1.33 to 1.35 may install 1.34.2 first.
 struct IntermediateUpgradeVersions {
     /// The versions as the user typed them.
     private let texts: [String]
@@ -34,8 +34,8 @@ struct IntermediateUpgradeVersions {
         (self.texts, versions) = (texts, found.sorted())
     }
 
-    /// Returns a note if workers are drained more often than the version skew policy of Kubernetes requires. Otherwise
-    /// nil.
+    /// Returns a note if `--skip-minors` would reduce the number of worker drains. With that option, workers skip
+    /// intermediate minor versions of an upgrade. Otherwise nil.
     static func noteOnWorkers(of request: PlanRequest, in cluster: Cluster) -> String? {
         var shorter = request
         shorter.skipsMinors = true
@@ -47,8 +47,9 @@ struct IntermediateUpgradeVersions {
             + "\(drains[0]) drains; with --skip-minors \(drains[1])"
     }
 
-    /// Returns a note on the `--through` versions that no node will be upgraded to. Nil if all versions are used. For
-    /// example, a node that already runs 1.34.1 is not upgraded to 1.34.2 on its way to 1.35.
+    /// Returns a note that lists the unused `--through` versions. Nil if all versions are used. A version is unused if
+    /// no node is upgraded to it. For example, a node with 1.34.1 goes directly to 1.35, and does not use `--through
+    /// 1.34.2`.
     func note(on request: PlanRequest, in cluster: Cluster) -> String? {
         guard let path = UpgradePath(of: request, in: cluster), !path.hops.isEmpty else { return nil }
         let unused = texts.filter { text in Version(text).map(path.unusedIntermediateVersions.contains) ?? false }

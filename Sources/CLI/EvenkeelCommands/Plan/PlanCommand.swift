@@ -24,8 +24,8 @@ struct PlanCommand: AsyncParsableCommand {
     )
 }
 
-/// Command-line options for an upgrade: the target version, the versions in between, and `--trial` (a first phase that
-/// can be rolled back).
+/// Command-line options for an upgrade: the target version, the intermediate versions, and `--trial`. With `--trial`,
+/// only the control plane is upgraded, and a rollback stays possible.
 struct UpgradeOptions: ParsableArguments {
     @Option(name: .customLong("to"), help: "The version to reach, for example 1.36.2.")
     var target: String

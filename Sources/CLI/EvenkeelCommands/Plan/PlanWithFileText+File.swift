@@ -56,9 +56,9 @@ extension EmbeddedPlaybook {
     /// The SHA-256 of the playbook's text and input values, in hexadecimal. It identifies what runs on the nodes. For a
     /// playbook without inputs and includes, it equals the SHA-256 of the playbook's file.
     var digest: String {
-        // The digest covers the playbook's text, followed by its inputs. Separate them with zero bytes, which YAML
-        // never contains. Otherwise two different pairs of playbook and inputs could join to the same text, and have
-        // the same digest.
+        // The digest is computed from the playbook's text, followed by its inputs. Separate these parts with zero
+        // bytes, which YAML never contains. Without a separator, two different playbooks with their inputs could give
+        // the same joined text and digest.
         let values = inputs.sorted { $0.key < $1.key }.map { "\0\($0.key)=\($0.value)" }
         return PlanWithFileText.digest(of: text + values.joined())
     }

@@ -3,8 +3,8 @@ import Planning
 import Support
 
 extension Planner {
-    /// Checks the plan with `PlanVerifier`, and returns the plan if it is safe. Otherwise falls back to the plans that
-    /// the planner found earlier in its search, and returns the latest safe one.
+    /// Checks the plan with `PlanVerifier`, and returns the plan if it is safe. Otherwise checks the earlier plans from
+    /// the planner's search, and returns the latest safe one.
     ///
     /// - Throws: ``UserError`` if none of these plans passes the check.
     func verified(_ plan: Plan, on cluster: Cluster) throws -> Plan {

@@ -8,8 +8,8 @@ import Support
 
 /// A command that creates a plan.
 ///
-/// Its option groups are deliberately not nested, for speed. In a debug build, ArgumentParser validates a nested group
-/// once more for each enclosing group.
+/// Do not nest its option groups: nesting slows down the start of a debug build. In such a build, ArgumentParser
+/// validates a nested group again for each enclosing group.
 protocol PlanningSubcommand: AsyncParsableCommand, Sendable {
     var options: PlanOptions { get }
     var detail: PlanOutputOptions { get }

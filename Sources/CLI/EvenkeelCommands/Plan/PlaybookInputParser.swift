@@ -36,8 +36,8 @@ enum PlaybookInputParser {
 }
 
 extension Playbook {
-    /// Resolves inputs that are relative paths of files to upload. Each file is searched in the working folder first,
-    /// and then in the playbook's folder.
+    /// Some playbook inputs are relative paths of files to upload. Finds these files, and returns the inputs with the
+    /// resolved paths. Searches the working folder first, and then the playbook's folder.
     func resolvingPaths(in providedInputs: [String: String], relativeTo folder: String?) -> [String: String] {
         resolvingUploadPaths(providedInputs) { path in
             let typed = "\(FileManager.default.currentDirectoryPath)/\(path)"

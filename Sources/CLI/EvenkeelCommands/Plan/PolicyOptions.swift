@@ -7,10 +7,10 @@ import Planning
 struct PolicyOptions<Scope: PolicyFlagSet>: ParsableArguments {
     @OptionGroup var flags: PolicyFlagParser<Scope>
 
-    /// The `--waive` options, with which the user accepts findings that would block the plan.
+    /// The `--waive` options. Each accepts a finding that would otherwise block the plan.
     ///
-    /// The other policy options are defined in `PolicyOption.table`. This option is defined here, because the table
-    /// does not know which findings can be accepted. Only the planner knows that.
+    /// The other policy options are defined in `PolicyOption.table`. This option needs the list of acceptable findings,
+    /// which only the planner has. The table cannot use that list, so the option is defined here.
     @Option(
         name: .customLong("waive"),
         help: ArgumentHelp(

@@ -9,8 +9,8 @@ extension Settings {
     ///
     /// - Parameter file: the name of the settings file, for messages.
     func checkNodes(against cluster: Cluster, file: String?) throws {
-        // Also accept entries for the hosts in `kubernetes.via`. Evenkeel reaches the API through these hosts, and they
-        // need not be nodes.
+        // The setting `nodes` may also name the hosts in `kubernetes.via`. Evenkeel reaches the API through these
+        // hosts, and they do not have to be nodes of the cluster.
         let gateways = Set(kubernetes.via.compactMap { SSHJumpHost($0)?.host })
         for entry in nodes {
             guard case .name(let pattern) = entry.match, !pattern.description.contains(where: { "*?".contains($0) })

@@ -10,7 +10,8 @@ import Support
 /// A trial upgrade: a first phase of an upgrade that can still be rolled back. The control plane gets the new version,
 /// but emulates the old one.
 ///
-/// Source: KEP-4330. Only the tested cases are allowed: an upgrade by one minor version, from 1.33 on.
+/// Source: KEP-4330. Evenkeel allows only the tested cases: an upgrade by one minor version, from Kubernetes 1.33 or
+/// newer.
 struct TrialUpgrade {
     private let step: TrialPhase
     private let servers: [String]
@@ -56,19 +57,20 @@ struct TrialUpgrade {
 struct TrialUpgradeCompletionPlanner {
     private let kind: TrialPhase.Kind
 
-    /// Creates the planner for the end of a trial upgrade (a control-plane upgrade that can still be rolled back).
+    /// Creates a planner that ends an upgrade with `--trial`. Such an upgrade changes only the control plane, and can
+    /// still be rolled back.
     ///
     /// - Parameter kind: whether to confirm that upgrade or to roll it back.
     init(kind: TrialPhase.Kind) { self.kind = kind }
 
     private var option: String { kind == .confirm ? "--finish-upgrade" : "--rollback" }
 
-    /// Creates the plan that confirms or rolls back a trial upgrade (`--trial`, a control-plane upgrade that can still
-    /// be rolled back).
+    /// Creates the plan that confirms or rolls back an earlier upgrade with `--trial`. Such an upgrade changes only the
+    /// control plane, and can still be rolled back.
     ///
     /// - Parameter waivers: the findings that the user has accepted in the settings. The findings that were accepted
-    ///   for the trial upgrade stay accepted too.
-    /// - Throws: ``CommandError`` if the last run was not a trial upgrade, or a rollback is no longer possible.
+    ///   for the earlier upgrade stay accepted too.
+    /// - Throws: ``CommandError`` if the last run did not use `--trial`, or a rollback is no longer possible.
     func plan(
         on backend: any ClusterBackend,
         _ settings: Settings,
@@ -92,8 +94,8 @@ struct TrialUpgradeCompletionPlanner {
         return try PlanWithFileText(text: plan.text(), named: "the plan for \(option)")
     }
 
-    /// Returns the most recent run, which should be a trial upgrade (a control-plane upgrade that can still be rolled
-    /// back). Ignores later runs with `--finish-upgrade` that the user has aborted.
+    /// Returns the most recent run, but skips aborted runs with `--finish-upgrade`. The caller expects this run to be
+    /// an upgrade with `--trial`, which can still be rolled back.
     private func lastTrialRun(in journal: SQLiteJournal) async throws -> RunHistory? {
         let runs = try await journal.runs()
         for record in runs {
@@ -103,8 +105,8 @@ struct TrialUpgradeCompletionPlanner {
         return nil
     }
 
-    /// Throws unless every API server still emulates the old version. Even one API server without emulation could store
-    /// objects that the old version cannot handle after a rollback.
+    /// Throws unless every API server still emulates the old version. An API server without emulation may store objects
+    /// in a newer form. After a rollback, the old version could not handle these objects.
     private func requireOldBehaviour(of version: Version, on cluster: Cluster) throws {
         let others = cluster.effectiveServerVersions.filter { $0.value.minor != version.minor }
         let behaviour = cluster.emulatedVersion
@@ -137,8 +139,8 @@ struct TrialUpgradeCompletionPlanner {
             createdAt: MonotonicWallClock().now
         )
         let plan = try planner.verified(planner.plan(), on: cluster)
-        // The plan must include every control plane node. Otherwise fail, so that the user tries again later: a partial
-        // plan would leave the control plane on two versions.
+        // The plan must include every control plane node. A partial plan would leave the control plane on two versions.
+        // So throw if a node is missing; the user can try again later.
         let servers = cluster.controlPlane.servers.keys
         if let node = servers.sorted().first(where: { !plan.nodes.contains($0) }) {
             let causes = plan.obstacles.filter { $0.rule != .controlPlaneFirst }

@@ -17,8 +17,8 @@ struct UnmatchedNodeSelectorExplainer {
         (self.text, self.selector, self.cluster) = (text, selector, cluster)
     }
 
-    /// A message that the selector matches no node, with labels that the nodes do have. Nil if the selector matches at
-    /// least one node.
+    /// A message for the user if the selector matches no node. The message suggests labels that exist on the nodes. Nil
+    /// if the selector matches at least one node.
     var note: String? {
         if cluster.nodes.isEmpty || cluster.nodes.contains(where: { selector.matches($0.labels) }) { return nil }
         return "--selector \(text): matches no node, so the plan is empty: \(hint)"

@@ -15,7 +15,7 @@ struct VerifiedPlanBuilder: Sendable {
     /// Findings from checks that have already run on the nodes over SSH.
     var machineFindings: [Finding] = []
 
-    /// Creates the plan maker for one cluster.
+    /// Creates the plan builder for one cluster.
     ///
     /// - Parameter measured: the durations measured in earlier runs, used for the plan's time estimates.
     init(
@@ -29,8 +29,8 @@ struct VerifiedPlanBuilder: Sendable {
 
     /// Returns the plan together with its notes for the user.
     ///
-    /// - Parameter runOptions: the command-line options with which a run reaches the same cluster.
-    /// - Throws: ``UserError`` if the plan fails verification, or the playbook cannot execute it.
+    /// - Parameter runOptions: the command-line options that `evenkeel run` needs to reach the same cluster.
+    /// - Throws: ``UserError`` if the plan fails verification, or the playbook does not fit the plan.
     func document(
         of request: PlanRequest,
         _ policy: MaintenancePolicy,
@@ -79,9 +79,9 @@ struct VerifiedPlanBuilder: Sendable {
         return PlanFileContent(plan: plan, notes: notes)
     }
 
-    /// Lets the plan include the selected nodes that the current user has already cordoned. Normally a cordoned node
-    /// causes a finding that keeps the node out of the plan. So this adds a waiver (an acceptance of that finding) to
-    /// the policy for each such node. These nodes stay cordoned after the run.
+    /// Returns a policy that accepts the current user's own cordons. Normally a cordoned node causes a finding, and the
+    /// plan leaves the node out. The returned policy accepts that finding for each selected node that this user has
+    /// cordoned. These nodes are maintained, and stay cordoned after the run.
     private func accepting(
         ownCordonsIn request: PlanRequest,
         _ policy: MaintenancePolicy,

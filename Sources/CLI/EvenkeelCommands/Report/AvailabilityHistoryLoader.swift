@@ -25,8 +25,8 @@ struct AvailabilityHistoryLoader: Sendable {
     /// - Parameters:
     ///   - run: the ID of the single run to report on. `.some(nil)` means the last run. Nil to report on `period`
     ///     instead.
-    ///   - lookingBack: how much history before the end of the period is needed to evaluate the availability objectives
-    ///     (SLOs).
+    ///   - lookingBack: the length of history that the availability objectives (SLOs) need. It is counted back from the
+    ///     end of the period.
     func loadHistory(
         run: String??,
         in period: ReportPeriod?,

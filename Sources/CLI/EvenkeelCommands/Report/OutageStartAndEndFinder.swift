@@ -4,8 +4,8 @@ import Reporting
 import Rollout
 import Storage
 
-/// Finds the start and the end of outages that lie only partly in a report's period. For that, loads health data from
-/// before and after the period.
+/// An outage may start before a report's period, or end after it. This type loads health data from outside the period,
+/// to find that start or end.
 struct OutageStartAndEndFinder {
     let journal: SQLiteJournal
     /// The path of the journal.
@@ -13,8 +13,8 @@ struct OutageStartAndEndFinder {
     let window: TimeRange
     let now: Instant
 
-    /// Adds the health data of `workloads` that runs and `evenkeel watch` recorded outside the report's period. Returns
-    /// false if no outage crosses the start or the end of the period.
+    /// Adds the health data of `workloads` from before and after the report's period. The data comes from runs and from
+    /// `evenkeel watch`. Returns false if no outage crosses the start or the end of the period.
     func add(
         to entries: inout [AvailabilityHistory.JournaledRun],
         _ watch: inout RecordedClusterHealth,
@@ -38,7 +38,7 @@ struct OutageStartAndEndFinder {
     }
 
     /// Searches the given runs for the start or the end of an outage. Reads the health samples of one run after
-    /// another, until each workload has a sample in which it is not down.
+    /// another. Stops when each workload has been seen available at least once.
     private func addSamples(
         of workloads: Set<WorkloadID>,
         to entries: inout [AvailabilityHistory.JournaledRun],

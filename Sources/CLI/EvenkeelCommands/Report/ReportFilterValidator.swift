@@ -17,8 +17,7 @@ struct ReportFilterValidator {
 
     /// Collects the names of all recorded nodes and workloads.
     ///
-    /// - Parameter now: all records up to this time are used, even records from before the period that the report
-    ///   covers.
+    /// - Parameter now: the current time. All earlier records are used, even those from before the report's period.
     init(in history: AvailabilityHistory, upTo now: Instant) {
         let always = TimeRange(from: Instant(milliseconds: 0), to: now)
         let report = history.report(on: ReportPeriod(always, name: "always", zone: .current))

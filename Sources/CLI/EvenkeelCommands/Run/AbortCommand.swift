@@ -20,7 +20,8 @@ struct AbortCommand: RunLifecycleCommand {
     var fromCluster = false
 
     /// The name of an entry under `maintenance` in the settings. Only `evenkeel maintain` and `evenkeel agent` pass
-    /// this option. They abort a waiting run if the entry that started the run has changed since.
+    /// this option. They start runs for such entries. If the entry changes while its run is waiting, they abort that
+    /// run.
     @Option(help: .hidden)
     var maintenance: String?
 

@@ -41,8 +41,8 @@ struct BackgroundServices {
             try await file.note(labels: cluster.labelsOfWorkloads)
             try file.close()
         }
-        // Open the socket of the metrics endpoint last, after the settings were checked. If a check failed later, the
-        // socket would be open without a server that accepts its connections.
+        // Open the socket of the metrics endpoint last, after all checks of the settings. Otherwise a failed check
+        // would leave an open socket that no server answers.
         listener = try await server?.listen()
         board = launch.showsWebPage ? try await Self.board(run, journal, launch.state) : nil
         if let board { Console.printNote("evenkeel: see the run in a browser: \(board.link)") }

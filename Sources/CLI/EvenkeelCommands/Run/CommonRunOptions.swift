@@ -6,8 +6,8 @@ import Support
 
 /// A command that starts, resumes or aborts a run.
 ///
-/// Its option groups are deliberately not nested, for speed. In a debug build, ArgumentParser validates a nested group
-/// once more for each enclosing group.
+/// Do not nest its option groups: nesting slows down the start of a debug build. In such a build, ArgumentParser
+/// validates a nested group again for each enclosing group.
 protocol RunLifecycleCommand: AsyncParsableCommand, Sendable {
     var clusterOptions: ClusterOptions { get }
     var options: CommonRunOptions { get }
@@ -36,7 +36,8 @@ extension RunLifecycleCommand {
     /// Starts, resumes or aborts a run, and executes it until it ends.
     ///
     /// - Parameters:
-    ///   - off: the options for a powered-off node. For an abort, both `off` and `serving` are nil.
+    ///   - off: the options for a powered-off node. Nil for an abort.
+    ///   - serving: the options for monitoring the run. Nil for an abort.
     func launch(
         _ aim: RunLaunchMode,
         _ rules: RunExecutionOptions,

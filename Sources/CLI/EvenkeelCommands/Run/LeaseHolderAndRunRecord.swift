@@ -32,7 +32,7 @@ extension RunMetadata {
 }
 
 extension RunSession {
-    /// Creates the journal entry that describes the Evenkeel process which executes the run.
+    /// Describes the current Evenkeel process for the run's journal.
     ///
     /// - Parameter release: the version of Evenkeel.
     init(

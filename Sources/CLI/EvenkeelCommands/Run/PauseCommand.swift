@@ -33,8 +33,8 @@ struct PauseCommand: AsyncParsableCommand {
     @Flag(help: "Return once the run has halted.")
     var wait = false
 
-    /// The name to record as the requester of the pause. `evenkeel agent` passes the name of the order (a signed
-    /// instruction from a remote user) that asked for the pause.
+    /// The name that is recorded as the requester of the pause. A remote user can request a pause with an order (a
+    /// signed instruction). `evenkeel agent` then passes the name of that order.
     @Option(help: .hidden)
     var by: String?
 
@@ -62,7 +62,7 @@ struct PauseCommand: AsyncParsableCommand {
         }
     }
 
-    /// Marks a stopped run as paused by the user, although no process is executing the run. Without this mark,
+    /// Records a user's pause request for a run that no process is executing at the moment. Without this record,
     /// `evenkeel maintain` or `evenkeel agent` would resume the run automatically.
     private func pauseWaitingRun(in file: String, _ files: MaintenanceStateFiles) async throws {
         let last = try await RunHistory.last(in: file)?.summary

@@ -10,7 +10,7 @@ import Synchronization
 final class PlannedWaveTracker: Sendable {
     fileprivate struct State {
         var open: [(number: Int, nodes: Set<String>, hasStarted: Bool)]
-        /// The nodes whose maintenance is complete, and whose workloads may still be recovering.
+        /// The nodes whose maintenance is complete. Their workloads may still be recovering.
         var verified: Set<String> = []
     }
 
@@ -25,8 +25,9 @@ final class PlannedWaveTracker: Sendable {
         for entry in past { _ = translate(entry.event) }
     }
 
-    /// Converts one event of the run into the events to show to users. Drops the run's own wave events, which may not
-    /// match the waves of the plan. Adds an event for each wave of the plan that starts or ends now.
+    /// Converts one event of the run into the events that users see. The run may group nodes into other waves than the
+    /// plan does. So the run's own wave events are dropped. Instead, an event is added when a wave of the plan starts
+    /// or ends.
     func translate(_ event: RunEvent) -> [RunEvent] {
         state.withLock { state in
             switch event {

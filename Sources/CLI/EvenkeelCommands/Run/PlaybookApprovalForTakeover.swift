@@ -2,9 +2,9 @@ import Config
 import Planning
 import Support
 
-/// The user's permission to execute a playbook that is loaded from the cluster. This happens when the user continues a
-/// run that another computer has started. Without this check, any user who can edit the run's state in the cluster
-/// could run scripts on the nodes.
+/// The user's approval of a playbook that is loaded from the cluster. Evenkeel loads a playbook from there when it
+/// continues a run from another computer. An attacker with write access could have changed the stored playbook. Without
+/// the approval, the attacker's scripts would run on the nodes.
 struct PlaybookApprovalForTakeover: Sendable {
     private let digest: String?
 

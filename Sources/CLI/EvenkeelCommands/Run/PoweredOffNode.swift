@@ -3,7 +3,7 @@ import NodeAccess
 import Planning
 import Rollout
 
-/// A node that is being replaced and whose machine is powered off. Also holds the object that removes the node's pods.
+/// A powered-off node that the plan replaces, together with the object that removes its pods.
 struct PoweredOffNode {
     let name: String
     /// A description of the evidence that the node's machine is powered off. Nil if the journal already records such
@@ -15,9 +15,9 @@ struct PoweredOffNode {
     /// nothing in the cluster.
     ///
     /// - Parameters:
-    ///   - events: the run's events so far. If they already record that the machine is off, no new evidence is needed.
-    ///     New evidence is needed if the node has reported to the cluster since.
-    ///   - claim: the user's evidence that the machine is off; nil if the run is being aborted.
+    ///   - events: the run's events so far. They may already contain evidence that the machine is off. That evidence is
+    ///     reused, unless the node has contacted the cluster since.
+    ///   - claim: the user's new evidence that the machine is off; nil if the run is being aborted.
     /// - Returns: nil if no machine is declared powered off.
     /// - Throws: `CommandError` if the machine is not proven to be off, or the node cannot be drained.
     init?(

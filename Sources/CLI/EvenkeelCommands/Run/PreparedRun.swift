@@ -9,7 +9,7 @@ import Rollout
 import Storage
 import Support
 
-/// A run with all its inputs resolved, before anything is changed.
+/// A run that is ready to execute. All its inputs are loaded, but nothing in the cluster is changed yet.
 struct PreparedRun {
     let choice: RunToExecute
     let playbook: Playbook
@@ -22,8 +22,8 @@ struct PreparedRun {
     private let gates: [HealthGateSettings]
     /// The nodes whose maintenance has started or is complete.
     let startedNodes: Set<String>
-    /// The nodes that have completed the playbook's checks and preparation steps, which run before the cordon. Also the
-    /// nodes that need no maintenance.
+    /// The nodes that have completed the playbook's checks and preparation steps. These run before the cordon. The set
+    /// also contains the nodes that need no maintenance.
     let prepared: Set<String>
     /// The files that the run has uploaded to nodes so far.
     let uploads: UploadedFileTracker
@@ -32,8 +32,8 @@ struct PreparedRun {
 
     init(_ choice: RunToExecute, at context: RunContext, _ launch: RunLauncher) async throws {
         let plan = choice.plan
-        // A rollback ignores the gates (health checks from the settings that must pass before a run continues). Such a
-        // check may fail because of the faulty new version, and must not block the removal of that version.
+        // Gates are health checks from the settings, which must pass before a run continues. A rollback ignores them.
+        // The faulty new version may make a gate fail, and that must not block the rollback.
         let hasGates = plan.request.trialPhase?.kind != .back
         gates = hasGates ? launch.settings.gates : []
         let work = try PlaybookWithInputs(plan, launch.inputs, abortsRun: launch.action.abortsRuns)
@@ -79,9 +79,9 @@ struct PreparedRun {
         playbook = work.playbook
     }
 
-    /// Returns the settings that control how the run is executed. A resumed run keeps the conditions that it was
-    /// started with, such as its maintenance windows. These conditions are read from the journal. For a run of an older
-    /// Evenkeel release, the windows are read from a file next to the journal.
+    /// Returns the settings that control how the run is executed. A resumed run keeps its earlier settings, such as its
+    /// maintenance windows. They are read from the journal. Older Evenkeel releases saved the windows in a file next to
+    /// the journal, so that file is the fallback.
     private static func rules(
         of launch: RunLauncher,
         for choice: RunToExecute,

@@ -87,8 +87,8 @@ struct RunCommand: RunLifecycleCommand {
         )
     }
 
-    /// Throws if the plan omits a control-plane node in a trial upgrade (`--trial`, a control-plane upgrade that can be
-    /// rolled back). All API servers must be upgraded, so that they behave alike.
+    /// Throws if a plan with `--trial` omits a control-plane node. Such a plan upgrades only the control plane, and can
+    /// be rolled back. It must upgrade all API servers, so that they behave alike.
     private func requireWholeControlPlane(_ trial: Plan) throws {
         guard let missing = trial.missingServer else { return }
         throw CommandError(

@@ -41,8 +41,8 @@ struct RunContext {
         (self.backend, self.name, location) = (backend, name.name, JournalLocation(state: launch.state))
     }
 
-    /// Checks that the plan was made for this cluster, by comparing the node UIDs. Different UIDs are accepted if a run
-    /// of the plan has already started. That run's playbook may have reinstalled nodes, which changes their UIDs.
+    /// Checks that the plan was made for this cluster, by comparing the node UIDs. A playbook may reinstall nodes,
+    /// which changes their UIDs. So different UIDs are accepted if a run of this plan has already started.
     private static func requireOwnNodes(
         _ source: PlanWithFileText,
         in cluster: Cluster,

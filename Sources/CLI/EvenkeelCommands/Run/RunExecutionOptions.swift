@@ -32,8 +32,8 @@ struct RunExecutionOptions: ParsableArguments {
     @Option(help: .hidden)
     var order: Int?
 
-    /// If set, the run starts no new wave, and only finishes the nodes that are already out of service. Passed by
-    /// `evenkeel maintain` and `evenkeel agent`.
+    /// If set, the run starts no new wave. It only finishes the maintenance of the nodes that are already out of
+    /// service. Passed by `evenkeel maintain` and `evenkeel agent`.
     @Flag(help: .hidden)
     var startNoWave = false
 }

@@ -5,12 +5,11 @@ import Storage
 import Support
 
 extension RunLaunchMode {
-    /// Returns an object with which the command waits until an unreachable API server is back. The command waits only
-    /// if it continues a run that is recorded on this computer. Only local files are read to find that run, because the
-    /// cluster may be down.
+    /// Returns an object that waits until an unreachable API server is back. Waiting is only for a command that
+    /// continues a run recorded on this computer. The cluster may be down, so the run is looked up in local files only.
     ///
-    /// Returns nil if there is no such run. Waiting would then not help, because a connection error more likely means a
-    /// wrong address.
+    /// Returns nil if no such run is recorded. A connection error then more likely means a wrong address, so waiting
+    /// would not help.
     ///
     /// - Parameters:
     ///   - state: the folder from `--state-dir`.

@@ -6,16 +6,15 @@ enum RunLaunchMode: Sendable {
     case execute(PlanWithFileText)
     /// Resume the last run.
     case resume
-    /// Take over a run that was started on another computer, using the copy of the run's state that is stored in the
-    /// cluster.
+    /// Take over a run that was started on another computer. The run's state is loaded from a copy in the cluster.
     case takeOver(PlaybookApprovalForTakeover)
     /// Abort the last run.
     case abort
     /// Abort a run using the copy of its state that is stored in the cluster, instead of a local journal.
     case abortFromCluster(PlaybookApprovalForTakeover)
 
-    /// The user's permission to execute the playbook, if the run is loaded from its copy in the cluster and not from a
-    /// local journal. Nil for all other actions.
+    /// The user's permission to execute the run's playbook. Needed if the run is loaded from a copy in the cluster, and
+    /// not from a local journal. Otherwise nil.
     var approval: PlaybookApprovalForTakeover? {
         switch self {
         case .takeOver(let approval), .abortFromCluster(let approval): approval
@@ -31,7 +30,7 @@ enum RunLaunchMode: Sendable {
         }
     }
 
-    /// True if the action needs a run that is already recorded on this computer.
+    /// True if this launch mode needs a run that is already recorded on this computer.
     var needsRecord: Bool {
         switch self {
         case .execute, .takeOver, .abortFromCluster: false

@@ -25,7 +25,8 @@ struct RunLauncher: Sendable {
     /// The path of the settings file, as the user gave it.
     var config: String?
     var inputs = UserProvidedPlaybookInputs()
-    /// The user's evidence that the node which the plan replaces is powered off. Nil if the run is being aborted.
+    /// A plan can replace a powered-off node. This is the user's evidence that the node is really off. Nil if the run
+    /// is being aborted.
     var powerOffProof: PowerOffProof?
     /// The address on which the run's metrics are served as OpenMetrics.
     var metrics: String?
@@ -44,7 +45,7 @@ struct RunLauncher: Sendable {
     /// - Parameters:
     ///   - sudoPassword: nil if sudo needs no password.
     ///   - rules: the settings for how the run executes its plan.
-    ///   - origin: the options of this command, saved for a later `resume` or `abort`.
+    ///   - origin: the command-line options, which are saved for a later `resume` or `abort`.
     ///   - release: the version of Evenkeel.
     init(
         _ action: RunLaunchMode,
@@ -78,9 +79,8 @@ struct RunLauncher: Sendable {
         try await RunResultPrinter(choice, context, self).printResult(conclusion, of: executor)
     }
 
-    /// Handles a pause request that `evenkeel pause` has stored earlier. If a user is starting or resuming the run,
-    /// deletes the request. If unattended maintenance is starting the run, throws, because only a user may end the
-    /// pause.
+    /// Checks for a stored request from `evenkeel pause`. Only a user may end a pause. So if a user starts or resumes
+    /// the run, the request is deleted. If unattended maintenance starts the run, the request causes an error.
     private func takePauseRequest(at context: RunContext) throws {
         guard rules.conditions.maintenance != nil else { return try context.maintenanceFiles.clearPauseRequest() }
         if let who = context.maintenanceFiles.pauseRequest { throw UserError("the maintenance was paused by \(who)") }
@@ -176,7 +176,7 @@ struct RunLauncher: Sendable {
         }
     }
 
-    /// Returns the result of an ended or halted run, to send it to the user's hooks (webhooks or commands).
+    /// Returns the result of an ended or halted run. The result is sent to the user's hooks (webhooks or commands).
     private func ending(of run: PreparedRun, at context: RunContext, isOver: Bool) async -> HookRunner.RunResult? {
         let report = await tryOrLog {
             try await RunReportLoader.report(
@@ -209,8 +209,8 @@ struct RunLauncher: Sendable {
         )
     }
 
-    /// Saves the command's options for a later `resume`, but only once the run has really started or resumed. Otherwise
-    /// a command that fails early would overwrite the saved options of the last run.
+    /// Saves the command's options for a later `resume`, once the run has really started or resumed. Saving is delayed
+    /// because the command may fail early. A failed command must not overwrite the saved options of the last run.
     private func saveOptions(at update: RunUpdate, beside journal: String) {
         guard !action.abortsRuns, case .event(.sessionStarted, _) = update else { return }
         origin.save(beside: journal)
@@ -348,9 +348,9 @@ struct RunLauncher: Sendable {
         if let kept = stored.flatMap({ stored in tryOrLog { try SharedRunState(text: stored.text) } }),
             await tryOrLog({ try await kept.isLatest(in: context.journal) }) == true
         {
-            // The copy of the run state in the cluster was written from this computer's journal. So no other computer
-            // has taken the run over, and the copy is ignored. The copy may still name a different lock holder, because
-            // the holder name changes when the state folder is moved.
+            // Ignore the copy of the run state that is stored in the cluster. The copy was written from this computer's
+            // journal, so no other computer has taken the run over. The lock holder's name in the copy can mislead,
+            // because that name changes when the state folder is moved.
             stored = nil
         }
         let holder = "\(run.run.id) \(context.holder)"

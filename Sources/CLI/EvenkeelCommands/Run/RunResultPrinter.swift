@@ -31,6 +31,8 @@ struct RunResultPrinter {
         try report.show(as: launch.output)
     }
 
+    /// Prints how the run has ended, or why it has halted.
+    ///
     /// - Throws: ``CommandError`` with the exit code of a run that did not finish.
     func printResult(_ conclusion: RunExitResult, of run: RunExecutor) async throws {
         if case .aborted = conclusion.conclusion {
@@ -65,9 +67,9 @@ struct RunResultPrinter {
         )
     }
 
-    /// After an abort, warns that `evenkeel maintain` will use the same playbook again in its next maintenance window.
-    /// The user may not expect this if the playbook has caused harm. Only a halted run prevents new runs; an aborted
-    /// run does not.
+    /// Warns that `evenkeel maintain` will use the aborted run's playbook again in the next maintenance window. The
+    /// user may have aborted the run because the playbook did harm. But an abort does not prevent new runs; only a
+    /// halted run prevents them.
     private func warnOfNextWindow() {
         func name(_ file: String) -> String { URL(filePath: file).deletingPathExtension().lastPathComponent }
         guard launch.rules.conditions.maintenance == nil, let playbook = choice.plan.playbook.map({ name($0.file) })
@@ -83,8 +85,8 @@ struct RunResultPrinter {
         }
     }
 
-    /// Takes the nodes that the run has left cordoned, and returns those that are still cordoned in the cluster. For
-    /// each node that a user has uncordoned by hand, prints why the run had left it cordoned.
+    /// Checks the nodes that the run has left cordoned, and returns those that are still cordoned. A user may have
+    /// uncordoned a node by hand. For such a node, prints why the run had left it cordoned.
     private func stillCordoned(_ left: [(node: String, reason: String)]) async -> [(node: String, reason: String)] {
         var cordoned: [(node: String, reason: String)] = []
         for (node, reason) in left {

@@ -81,8 +81,8 @@ enum RunSignalHandler {
         for await signal in signals {
             defer { stage += 1 }
             let who = files?.pauseRequest
-            // Record who asked the run to stop. Skip this for a SIGINT that follows an earlier signal, because such a
-            // SIGINT may not come from a user. Unattended maintenance also sends one when the run takes too long to
+            // Record who asked the run to stop. Do not record a SIGINT that follows an earlier signal, because it may
+            // not come from a user. For example, unattended maintenance sends a SIGINT when the run takes too long to
             // stop.
             if who != nil || signal != .sigint || stage == 0 {
                 executor.recordStopRequest(by: who != nil ? .person : signal == .sigusr1 ? .service : .signal, who: who)

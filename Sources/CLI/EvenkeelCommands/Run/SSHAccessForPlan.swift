@@ -58,11 +58,11 @@ struct SSHAccessForPlan: Sendable {
         SSHNodeShell(options, time: MonotonicWallClock(), on: MultiThreadedEventLoopGroup.singleton)
     }
 
-    /// Logs in to every machine and tries sudo where needed, so that a wrong key or password is detected before the
+    /// Tests the SSH login on every node, and also sudo where needed. So a wrong key or password is detected before the
     /// first cordon.
     ///
-    /// - Returns: the reason for each node whose machine cannot be used.
-    /// - Throws: ``UserError`` if no machine can be used.
+    /// - Returns: the reason of each failed test, by node.
+    /// - Throws: ``UserError`` if the test fails on every node.
     func checkAllLogins(through shell: SSHNodeShell) async throws -> [String: String] {
         let failures = try await loginFailures(through: shell)
         if failures.count == jobs.jobsWithWork.count, let first = failures.min(by: { $0.key < $1.key }) {
@@ -71,9 +71,9 @@ struct SSHAccessForPlan: Sendable {
         return failures
     }
 
-    /// Returns the reason for each node on which the login or sudo fails.
+    /// Tests the SSH login and sudo on the nodes. Returns the reason of each failure, by node.
     func loginFailures(through shell: SSHNodeShell) async throws -> [String: String] {
-        // A busy machine may refuse a login for a moment, so each failed login is retried once.
+        // A busy node may refuse an SSH login for a moment, so each failed login is retried once.
         let first = try await Self.tryLogins(jobs.jobsWithWork, through: shell)
         return try await Self.tryLogins(jobs.jobsWithWork.filter { first[$0.target.node] != nil }, through: shell)
     }

@@ -2,8 +2,8 @@ import Foundation
 import Storage
 import Support
 
-/// The command-line options with which a run was last started. They are saved next to its journal, because `resume` and
-/// `abort` need the same options.
+/// The command-line options from the last start of a run. They are saved next to the run's journal, because `resume`
+/// and `abort` need the same options.
 struct SavedRunOptions: Codable, Hashable, Sendable {
     /// The working folder, against which relative paths are resolved.
     var folder: String
@@ -18,7 +18,7 @@ struct SavedRunOptions: Codable, Hashable, Sendable {
 
     private static let name = "origin.json"
 
-    /// Describes a run that is started now, in the current working folder.
+    /// Collects the options of a run that is starting now. Also stores the current working folder.
     init(options: [String], rules: [String], clusterOptions: [String]) {
         folder = FileManager.default.currentDirectoryPath
         (self.options, self.rules, self.clusterOptions) = (options, rules, clusterOptions)
@@ -56,8 +56,8 @@ struct SuggestedCommands: Hashable, Sendable {
     /// Creates the builder of suggested commands.
     ///
     /// - Parameters:
-    ///   - locationOptions: the options with which the current command found the run.
-    ///   - origin: the options with which the run was started.
+    ///   - locationOptions: the options that locate the run's journal, such as `--state-dir`.
+    ///   - origin: the command-line options from the start of the run.
     ///   - folder: the working folder.
     init(locationOptions: [String] = [], origin: SavedRunOptions? = nil, folder: String = "") {
         (self.locationOptions, self.origin, self.folder) = (locationOptions, origin, folder)
@@ -79,8 +79,8 @@ struct SuggestedCommands: Hashable, Sendable {
     var report: String { ShellCommandText.command(["report"] + locationOptions) }
     var resume: String { launch("resume", (origin?.options ?? locationOptions) + (origin?.rules ?? [])) }
 
-    /// Returns the `evenkeel run` command that follows a trial upgrade (a control-plane upgrade that can still be
-    /// rolled back).
+    /// Returns the `evenkeel run` command that makes a control-plane upgrade final or rolls it back. The command is for
+    /// an upgrade that was started with `--trial`.
     ///
     /// - Parameter part: `--finish-upgrade` or `--rollback`.
     func run(_ part: String) -> String {
@@ -89,7 +89,7 @@ struct SuggestedCommands: Hashable, Sendable {
 
     var abort: String { launch("abort", origin?.options ?? locationOptions) }
 
-    /// Returns the command that uncordons a node that a run has left cordoned, and removes the run's annotations.
+    /// A run may leave a node cordoned. Returns the command that uncordons the node and removes the run's annotations.
     func uncordon(_ node: String, of run: String) -> String {
         launch("uncordon", [node, "--owner", run] + (origin?.clusterOptions ?? []))
     }

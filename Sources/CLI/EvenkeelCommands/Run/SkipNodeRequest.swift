@@ -24,8 +24,8 @@ struct SkipNodeRequest: Codable, Hashable, Sendable {
         return "\(StateFolder.folder(of: journal))/\(name)"
     }
 
-    /// Polls for new requests to skip a node, and passes each to `take`, until the task is cancelled. Requests that
-    /// already exist at the start are dropped, because they were meant for an earlier process.
+    /// Polls for new requests to skip a node, until the task is cancelled. Passes each request to the closure `take`.
+    /// Requests from before the polling began are dropped, because they were meant for an earlier process.
     static func follow(
         beside journal: String,
         time: any WallClock,

@@ -10,8 +10,8 @@ struct UploadedFileTracker: Sendable {
     /// The digest of the last uploaded version of each file, by path.
     private var digests: [String: String] = [:]
 
-    /// For each node that is still cordoned: the indices of its completed upload steps. A resumed run does not repeat
-    /// these steps. So if a file has changed in the meantime, such a node keeps the old version.
+    /// The indices of the completed upload steps, for each node that is still cordoned. A resumed run does not repeat
+    /// these steps. So the node keeps its version of a file, even if the user has edited the file since.
     private var done: [String: Set<Int>] = [:]
 
     /// Finds out from the run's events which files have been uploaded so far.

@@ -49,8 +49,9 @@ extension PlaybookWithInputs {
         }
         let missing = playbook.inputs.filter { $0.secret && values[$0.name] == nil }
         if abortsRun, !playbook.distinctSteps.contains(where: { $0.undo != nil }) {
-            // The run is being aborted, and the playbook has no undo scripts, so no script will need the secrets. Use
-            // empty values, so that a user without the secrets can still abort the run.
+            // Use empty values for the missing secrets, so that a user without the secrets can still abort the run. An
+            // abort runs only the playbook's undo scripts, and this playbook has none. So no script will need the
+            // secrets.
             for input in missing { values[input.name] = "" }
         } else {
             values.merge(try Self.values(of: missing, keptIn: inputs.secrets, ask: ask)) { $1 }

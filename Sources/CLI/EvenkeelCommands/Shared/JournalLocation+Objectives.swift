@@ -14,8 +14,9 @@ extension JournalLocation {
         return settings.objectives.map { WorkloadSLO($0, labels: labels) }
     }
 
-    /// Loads the settings file. If the user named no file, `evenkeel.yaml` is used. If that default file has no
-    /// availability objectives (SLOs), uses the objectives that earlier runs and `evenkeel watch` have recorded.
+    /// Loads the settings file. If the user named no file, `evenkeel.yaml` is used. That default file may have no
+    /// availability objectives (SLOs). The objectives are then taken from the records of earlier runs and of `evenkeel
+    /// watch`.
     func settings() async throws -> Settings {
         let path = config ?? "evenkeel.yaml"
         let data = try UserInputFile.contents(of: path)

@@ -3,14 +3,14 @@ import Rollout
 import Storage
 import Support
 
-/// The location of the recorded runs on this computer, and of the settings file with the availability objectives
-/// (SLOs).
+/// Says where two things are on this computer: the recorded runs, and the settings file with the availability
+/// objectives (SLOs).
 struct JournalLocation: Hashable, Sendable {
     /// The state folder that the user has named, if any.
     var state: String?
     /// The name of the cluster whose runs are read. Needed if the state folder has runs of several clusters.
     var clusterName: String?
-    /// The path of the settings file. Nil for the one in the working folder, if it exists.
+    /// The path of the settings file. If nil, `evenkeel.yaml` in the working folder is used, if it exists.
     var config: String?
 
     init(state: String? = nil, clusterName: String? = nil, config: String? = nil) {

@@ -2,7 +2,8 @@ import ArgumentParser
 import Config
 import Support
 
-/// Selects which policy flags a `PolicyFlagParser` contains. Different commands accept different flags.
+/// Selects which policy flags a `PolicyFlagParser` contains. A policy flag is a command-line option that overrides one
+/// of the policy settings. Different commands accept different flags.
 protocol PolicyFlagSet: Sendable {
     static var commands: PolicyOption.SupportedCommand { get }
 }
@@ -11,11 +12,11 @@ enum PlanCommandFlagSet: PolicyFlagSet { static let commands = PolicyOption.Supp
 enum DrainCommandFlagSet: PolicyFlagSet { static let commands = PolicyOption.SupportedCommand.drain }
 enum RunCommandFlagSet: PolicyFlagSet { static let commands = PolicyOption.SupportedCommand.run }
 
-/// The policy flags of a command, and the values that the user typed. The flags are defined in `PolicyOption.table`,
+/// Parses the command-line flags that override the policy settings. The flags are defined in `PolicyOption.table`,
 /// instead of by one Swift property for each flag.
 ///
-/// ArgumentParser normally finds such properties by reflection (`Mirror`), and sets their values through `Decodable`.
-/// So this type implements the mirror and the decoding itself, from the table.
+/// ArgumentParser normally finds a command's flags by reflection (`Mirror`), and sets their values through `Decodable`.
+/// Reflection cannot see the table, so this type builds the mirror and decodes the values itself.
 struct PolicyFlagParser<Scope: PolicyFlagSet>: ParsableArguments, CustomReflectable {
     private struct Key: CodingKey {
         var stringValue: String
@@ -58,7 +59,8 @@ struct PolicyFlagParser<Scope: PolicyFlagSet>: ParsableArguments, CustomReflecta
     private static func declaration(of row: Row) -> Any {
         let name = NameSpecification.customLong(row.flag.name)
         var help = ArgumentHelp(row.flag.help, valueName: row.flag.valueName)
-        // Validate during parsing, so that ArgumentParser reports a bad value like that of any other option.
+        // Validate the flag's value during parsing. ArgumentParser then reports a bad value in the same way as for any
+        // other option.
         let checked: @Sendable (String) throws -> String = { text in
             var policy = PolicySettings()
             try row.option.applyFlag([text], &policy)
@@ -87,7 +89,8 @@ struct PolicyFlagParser<Scope: PolicyFlagSet>: ParsableArguments, CustomReflecta
         }
     }
 
-    /// The flags that the user has passed, and that only some orchestrators support.
+    /// Some flags work only with certain orchestrators, such as Kubernetes. These are the flags of that kind that the
+    /// user has passed.
     var systemOptions: [OrchestratorSpecificOption] {
         let policy = tryOrLog { try self.policy(over: PolicySettings()) } ?? PolicySettings()
         return providedFlags.compactMap { row, _ in

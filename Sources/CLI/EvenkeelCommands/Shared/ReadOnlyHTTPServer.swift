@@ -49,9 +49,9 @@ struct ReadOnlyHTTPServer: Sendable {
         }
     }
 
-    /// Wraps the channel of a connection in async streams. Call this only when the connection is really served, because
-    /// the streams must be closed afterwards. A connection that arrives during shutdown is never served, so nothing
-    /// would close its streams.
+    /// Wraps the channel of a connection in async streams. The streams must be closed, and only the code that serves
+    /// the connection closes them. So do not call this method earlier: a connection that arrives during shutdown is
+    /// never served.
     private static func open(_ channel: any Channel) async throws -> NIOAsyncChannel<ByteBuffer, ByteBuffer> {
         try await channel.eventLoop.submit {
             try channel.syncOptions?.setOption(.autoRead, value: true)

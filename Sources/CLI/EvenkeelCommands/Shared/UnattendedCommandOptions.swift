@@ -27,9 +27,9 @@ struct UnattendedCommandOptions: ParsableArguments {
         StateFolder.folder(of: try StateFolder.file(state: state, cluster: cluster))
     }
 
-    /// Returns the object with which `maintain` and `agent` start other Evenkeel commands as subprocesses.
+    /// Returns the object that `maintain` and `agent` use to start other Evenkeel commands as subprocesses.
     ///
-    /// - Parameter arguments: the arguments with which Evenkeel restarts after it has updated itself.
+    /// - Parameter arguments: the command-line arguments for restarting Evenkeel after a self-update.
     func program(
         on cluster: ClusterIdentity,
         at clusterOptions: ClusterOptions,

@@ -85,7 +85,7 @@ struct SnapshotCommand: AsyncParsableCommand {
 }
 
 extension SnapshotInputOptions {
-    /// Takes a snapshot from the files or the live cluster that these options name, ready to be saved.
+    /// Takes a cluster snapshot that can be saved. Reads the files that the user has named, or else the live cluster.
     func take(_ settings: Settings, at clusterOptions: ClusterOptions) async throws -> any ExportableClusterSnapshot {
         if !cluster.isEmpty { return try portableSnapshot(of: cluster) }
         return try await clusterOptions.withBackend(settings) { backend in

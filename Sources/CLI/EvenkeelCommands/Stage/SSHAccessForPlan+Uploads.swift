@@ -78,8 +78,8 @@ extension SSHAccessForPlan {
 
     /// Uploads the playbook's files to all nodes before the first node is cordoned.
     ///
-    /// - Parameter done: the nodes to skip, because their maintenance has started or is complete. If such a node still
-    ///   needs a file, the playbook step uploads it.
+    /// - Parameter done: the nodes to skip, because their maintenance has started or is complete. If such a node lacks
+    ///   a file, the playbook's own upload step sends the file later.
     /// - Returns: the files, each with its digest.
     func stageEverything(
         through shell: SSHNodeShell,
@@ -99,7 +99,7 @@ extension SSHAccessForPlan {
 }
 
 extension RunEvent {
-    /// The node whose maintenance has started, according to this event. Nil for other events.
+    /// If this event shows that a node's maintenance has started: the name of that node. Otherwise nil.
     var maintainedNode: String? {
         switch self {
         case .stepFinished(let node, _, _), .rebooting(let node, _, _), .verified(let node), .retired(let node),
@@ -109,8 +109,8 @@ extension RunEvent {
         }
     }
 
-    /// The node that has completed the playbook's preparation steps or needs no maintenance, according to this event.
-    /// Nil for other events.
+    /// The name of the node, if this event reports that the node has completed the playbook's preparation steps. An
+    /// event that skips a node with nothing to do counts too. Nil for other events.
     var preparedNode: String? {
         switch self {
         case .prepared(let node, _): node

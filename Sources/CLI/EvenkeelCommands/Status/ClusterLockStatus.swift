@@ -1,6 +1,6 @@
 import BackendAPI
 
-/// The holder of the cluster's lock, if any, as `evenkeel lock` prints it.
+/// The output of `evenkeel lock`: who holds Evenkeel's lock on the cluster, if the lock is held.
 struct ClusterLockStatus: Encodable {
     var apiVersion = "evenkeel/v1"
     var kind = "Lock"

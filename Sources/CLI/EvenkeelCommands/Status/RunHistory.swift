@@ -14,8 +14,8 @@ struct RunHistory: Sendable {
         case running
         /// A process is executing the run, and is bringing it to a halt.
         case stopping
-        /// A user has stopped the run, or the run's process has exited as planned before the end of the run. `resume`
-        /// continues the run.
+        /// The run has stopped without a problem: a user has stopped it, or its process has exited early as planned.
+        /// `resume` continues the run.
         case paused
         /// The run stopped by itself because of a problem. `resume` continues the run once the problem is solved.
         case halted
@@ -34,7 +34,8 @@ struct RunHistory: Sendable {
     var stateMachine: RunStateMachine
     /// The ID of the local process that is executing the run. Nil if there is none.
     private(set) var process: Int?
-    /// The live status that the process executing the run has written. Nil if that process has not written one yet.
+    /// The run's live status, written by the process that executes the run. Nil if that process has not written a
+    /// status yet.
     private(set) var status: RunStatus?
 
     /// Reads the events of one run from the journal, and the live status if a process is executing the run.
@@ -60,7 +61,7 @@ struct RunHistory: Sendable {
         }
     }
 
-    /// Loads the live status that the process executing the run has written.
+    /// Loads the run's live status. The process that executes the run writes this status to a file.
     ///
     /// - Parameter process: the ID of that process; nil if there is none.
     mutating func loadStatus(for process: Int?, beside journal: String) {
@@ -87,8 +88,8 @@ struct RunHistory: Sendable {
     /// True if the run has stopped before its end, and a user has to resume it.
     var isStopped: Bool { [.paused, .halted, .crashed].contains(state) && !awaitsWindow }
 
-    /// The facts about the run from which `evenkeel maintain` decides whether to resume it, such as why the run has
-    /// stopped.
+    /// A summary of the run, such as why it has stopped. `evenkeel maintain` uses the summary to decide whether to
+    /// resume the run.
     var summary: UnattendedRunSummary {
         UnattendedRunSummary(id: record.id, events, stateMachine, isRunning: process != nil)
     }
@@ -142,7 +143,8 @@ struct RunHistory: Sendable {
         }
     }
 
-    /// True if the run was interrupted since it was last resumed, and no node has failed after that interruption.
+    /// True if the run was interrupted, for example by Ctrl-C. False if the run was resumed or a node failed after the
+    /// interruption.
     private var wasInterrupted: Bool {
         for entry in events.reversed() {
             switch entry.event {

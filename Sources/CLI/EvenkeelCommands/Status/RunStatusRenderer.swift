@@ -11,7 +11,7 @@ struct RunStatusRenderer {
     private let commands: SuggestedCommands
     private let now: Instant
     var style: TextLayoutOptions
-    /// The run's progress when the current process began to execute it.
+    /// The run's progress at the moment when its process started or resumed it.
     var start: RunStatus.SessionStart?
 
     /// Creates the renderer for the status of one run.
@@ -59,8 +59,8 @@ struct RunStatusRenderer {
         return lines
     }
 
-    /// The reason why the run has stopped, without the failure messages of nodes. Those messages are shown further
-    /// below.
+    /// The reason why the run has stopped, without the failure messages of nodes. The status output shows those
+    /// messages in a later section.
     private var shortReason: String? {
         report.nodes.reduce(report.reason) { reason, node in
             guard let failure = node.failure else { return reason }
@@ -147,8 +147,8 @@ struct RunStatusRenderer {
         var all: [(nodes: [String], why: String, output: [String])] = []
         for node in report.nodes where node.phase == .failed {
             let output = node.output ?? []
-            // The reason of a node's failure may end with the last line of the step's output. Remove that line from the
-            // reason, because the output is printed separately.
+            // The failure message of a node may end with the last output line of the failed playbook step. Remove that
+            // line from the message, because the step's output is printed separately.
             let last = output.last.map { ": \($0)" } ?? ""
             let why = last.isEmpty ? node.explanation : node.explanation.replacing(last, with: "")
             if let index = all.firstIndex(where: { $0.why == why && $0.output == output }) {
@@ -177,8 +177,8 @@ struct RunStatusRenderer {
         output.map { "    | \(TerminalText.truncated(TerminalText.sanitized($0), to: style.textWidth - 6))" }
     }
 
-    /// The output lines for playbook steps that take far longer than the same step on other nodes. They show each
-    /// step's output, and the command to skip its node.
+    /// The status lines for playbook steps that take far longer than on other nodes. The lines show each step's output,
+    /// and the command to skip its node.
     private var slowSteps: [[String]] {
         report.nodes.compactMap { node -> [String]? in
             guard let work = node.runningStep, work.isSlow || report.state == .stopping else { return nil }
@@ -202,8 +202,8 @@ struct RunStatusRenderer {
         }
     }
 
-    /// After a trial upgrade (`--trial`), which can still be rolled back, shows the commands to finish the upgrade or
-    /// to roll back.
+    /// The lines that suggest the next commands after a control-plane upgrade with `--trial`. Such an upgrade can still
+    /// be rolled back. The user can either make it final or roll it back.
     private var afterTrial: [String] {
         guard let step = plan.request.trialPhase else { return [] }
         switch step.kind {
@@ -219,8 +219,8 @@ struct RunStatusRenderer {
         }
     }
 
-    /// The commands to suggest after the user has aborted a run with `--finish-upgrade`. Such a run makes an upgrade
-    /// final that could still be rolled back. So a rollback is suggested only if the run has not changed any node yet.
+    /// The commands to suggest after the user has aborted `evenkeel run --finish-upgrade`. That command makes a
+    /// reversible upgrade final. So a rollback is suggested only if the aborted run has not changed any node.
     private var afterAbortedFinish: [String] {
         guard plan.request.trialPhase?.kind == .confirm else { return [] }
         let confirm = "Upgrade everything:  \(commands.run("--finish-upgrade"))"

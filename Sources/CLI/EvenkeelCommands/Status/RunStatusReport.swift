@@ -37,7 +37,7 @@ struct RunStatusReport: Encodable {
     struct WaitEntry: Encodable {
         var reason: String
         var since: String
-        /// The time at which the run stops waiting.
+        /// When the run will stop waiting.
         var until: String?
 
         init(_ wait: WaitDescription) {
@@ -84,7 +84,7 @@ struct RunStatusReport: Encodable {
     var cluster: String
     var state: RunHistory.State
     var reason: String?
-    /// The condition that the whole run waits for. Nil if nodes are in progress, or if no process is executing the run.
+    /// What the whole run is waiting for. Nil if some nodes are in maintenance, or if no process is executing the run.
     var wait: WaitEntry?
     /// The ID of the local process that is executing the run.
     var process: Int?
@@ -97,7 +97,7 @@ struct RunStatusReport: Encodable {
     var nodesDone: Int
     var nodesTotal: Int
     var nodes: [NodeEntry]
-    /// The nodes that the user has requested, but that the plan or the run leaves out.
+    /// The nodes that the user has selected for maintenance, but that the plan or the run skips.
     var skippedNodes: [SkippedNodeEntry]
     var sessions: [StartOrResumeEntry]
     var waivers: [String]
@@ -107,8 +107,9 @@ struct RunStatusReport: Encodable {
     var next: String?
     /// The reason why no process is executing the run, although the run is not finished.
     var stoppedBy: UnattendedRunSummary.StopCause?
-    /// The conditions that the run was started with, such as its maintenance windows. For an unattended run, they also
-    /// name what started it: a `maintenance` entry in the settings, or a signed instruction for `evenkeel agent`.
+    /// The settings from the start of the run, such as its maintenance windows. For an unattended run, they also say
+    /// what started the run. That is either a `maintenance` entry in the settings file, or a signed instruction for
+    /// `evenkeel agent`.
     var terms: RunStartSettings?
     /// The status of unattended maintenance. Nil if unattended maintenance has never run on the local computer.
     var maintenance: UnattendedMaintenanceStatus?
@@ -202,8 +203,8 @@ struct RunStatusReport: Encodable {
         }
     }
 
-    /// Returns, for each node that stays cordoned, the reason why. This includes nodes that were already cordoned
-    /// before the run, and that the user allowed the run to maintain anyway. The run does not uncordon such nodes.
+    /// Returns the reason why each node stays cordoned. Nodes that were cordoned before the run are included. The user
+    /// may let a run maintain such a node, but the run does not uncordon it.
     private static func leftCordoned(_ events: [RecordedEvent]) -> [String: String] {
         events.reduce(into: [:]) { left, entry in
             switch entry.event {

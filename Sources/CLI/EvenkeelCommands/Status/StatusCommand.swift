@@ -76,9 +76,10 @@ struct StatusCommand: AsyncParsableCommand {
         }
     }
 
-    /// Returns the path of the journal in the state folder, or for the cluster, that the user has named. If the user
-    /// named neither, returns the only journal on this computer, or nil if there is not exactly one. The file need not
-    /// exist.
+    /// Returns the path of the journal. The file need not exist.
+    ///
+    /// If the user has named a state folder or a cluster, that choice decides the path. Otherwise this computer must
+    /// have exactly one journal, or the result is nil.
     private func journalFile() throws -> String? {
         if records.state != nil || records.clusterName != nil {
             return try StateFolder.file(state: records.state, cluster: ClusterIdentity(records.clusterName ?? ""))
@@ -100,8 +101,8 @@ struct StatusCommand: AsyncParsableCommand {
         return try await RunHistory.last(in: file) == nil
     }
 
-    /// Shows only the status of unattended maintenance, for the case that no run is recorded. The status may explain
-    /// why `evenkeel maintain` has never managed to start a run.
+    /// Shows only the status of unattended maintenance. Used if no run is recorded. The status may explain why
+    /// `evenkeel maintain` has never managed to start a run.
     private func show(only maintenance: UnattendedMaintenanceStatus) throws {
         switch output {
         case .json: Console.printResult(try Console.json(["maintenance": maintenance]))

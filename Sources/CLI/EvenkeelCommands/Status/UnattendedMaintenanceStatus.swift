@@ -17,12 +17,12 @@ struct UnattendedMaintenanceStatus: Encodable {
 
     /// When `evenkeel maintain` or Evenkeel's agent last checked whether maintenance is due.
     let lastCheck: String?
-    /// True if the last check for due maintenance is so old that `evenkeel maintain` or the agent is probably not
-    /// running.
+    /// True if `evenkeel maintain` or `evenkeel agent` has probably stopped. The sign is that neither has checked for a
+    /// long time whether maintenance is due.
     let isStale: Bool
     /// For each entry under `maintenance` in the settings: the outcome of its last maintenance window.
     let entries: [Entry]
-    /// The problems that have prevented all work in a maintenance window that is open now. The key is the name of the
+    /// Why no maintenance could be done, for each maintenance window that is open now. The key is the name of the
     /// window's entry under `maintenance` in the settings.
     let problems: [String: String]
     let undeliveredNotices: Int
@@ -30,9 +30,9 @@ struct UnattendedMaintenanceStatus: Encodable {
     /// abort`.
     let pausedBy: String?
 
-    /// If Evenkeel has not checked for due maintenance for this long, it is probably no longer running. Normally
-    /// `evenkeel maintain` checks every minute, and `evenkeel agent` checks at the interval in the setting
-    /// `orders.every`.
+    /// Unattended maintenance regularly checks whether a run is due. After this time without a check, its process has
+    /// probably stopped. Normally `evenkeel maintain` checks every minute, and `evenkeel agent` checks at the interval
+    /// in the setting `orders.every`.
     private static let staleAfter: Duration = .seconds(3600)
 
     /// Returns nil if unattended maintenance has never run on the local computer.

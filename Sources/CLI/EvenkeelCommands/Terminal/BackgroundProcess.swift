@@ -51,7 +51,7 @@ enum BackgroundProcess {
 
     /// Detaches from the terminal and its signals. All further output is appended to the log file.
     ///
-    /// Does nothing in a process that ``start()`` did not start.
+    /// Does nothing unless this process is the child that ``start()`` has created.
     static func detach(logTo log: String) {
         guard let descriptor else { return }
         let file = open(log, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)

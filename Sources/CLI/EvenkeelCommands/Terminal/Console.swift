@@ -53,7 +53,7 @@ enum Console {
         return terminalSize(of: 2) ?? TerminalSize(columns: 80, rows: 24)
     }
 
-    /// The maximum width of result tables: the terminal's width, or 120 columns if the output is not a terminal.
+    /// The maximum width of result tables: the terminal's width, or 120 columns if standard output is not a terminal.
     static var resultWidth: Int { isatty(1) == 1 ? errorTerminalSize?.columns ?? 120 : 120 }
 
     /// The width for text and tables: the terminal's width but at least 60 columns, or 100 without a terminal.

@@ -20,9 +20,9 @@ struct TextLayoutOptions: Hashable, Sendable {
 
     func localize(_ message: LocalizableMessage) -> String { language.text(message) }
 
-    /// Returns the options for the terminal on standard output. Output to a file gets 100 columns.
+    /// Returns the layout options for the terminal on standard output. Output to a file gets 100 columns.
     ///
-    /// - Parameter start: the earliest instant that will be shown.
+    /// - Parameter start: the earliest time in the output. The time zone's rules are loaded from that time on.
     static func forTerminal(
         isVerbose: Bool = false,
         since start: Instant = MonotonicWallClock().now

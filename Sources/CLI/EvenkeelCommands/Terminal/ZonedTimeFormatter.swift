@@ -9,7 +9,7 @@ struct ZonedTimeFormatter: Hashable, Sendable {
 
     /// Returns a formatter for the local time zone.
     ///
-    /// - Parameter start: the earliest instant that will be formatted.
+    /// - Parameter start: the earliest time that will be formatted. The time zone's rules are loaded from that time on.
     static func system(from start: Instant) -> ZonedTimeFormatter {
         ZonedTimeFormatter(zone: TimeZoneTable(systemZone: TimeZone.current.identifier, from: start) ?? .utc)
     }
@@ -22,7 +22,8 @@ struct ZonedTimeFormatter: Hashable, Sendable {
 
     /// Formats the instant as `01:00:07`.
     func time(_ instant: Instant) -> String {
-        // Take the seconds from the UTC text, because zone offsets are whole minutes.
+        // Take the seconds from the time in UTC. Time zones differ by whole minutes, so the seconds are the same in
+        // every zone.
         "\(dateAndTime(instant).suffix(5)):\("\(instant)".dropFirst(17).prefix(2))"
     }
 

@@ -4,8 +4,8 @@ import Foundation
 import Reporting
 import Support
 
-/// Renders the availability of the last thirty days as OpenMetrics. The result is cached long enough that the process
-/// spends at most 5 % of its time on rendering.
+/// Renders the availability of the last thirty days as OpenMetrics, and caches the result. The cache lifetime is chosen
+/// so that rendering takes at most 5 % of the time.
 actor CachedAvailabilityMetrics {
     private static let period = Duration.seconds(30 * 86_400)
     private static let minCacheTime = Duration.seconds(5)

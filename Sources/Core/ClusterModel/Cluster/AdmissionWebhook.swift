@@ -79,8 +79,8 @@ package struct AdmissionWebhook: Hashable, Sendable {
 }
 
 extension Cluster {
-    /// The pods that are the only backend of an admission webhook that intercepts Node updates. While such a pod is
-    /// down, no node can be uncordoned.
+    /// The pods that are the only backend of an admission webhook for Node updates. While such a pod is down, no node
+    /// can be uncordoned.
     package var soleNodeWebhookPods: Set<PodID> {
         Set(
             webhooks.filter { $0.scope.contains(.nodes) }.compactMap { webhook in

@@ -28,16 +28,17 @@ extension Cluster {
     }
 }
 
-/// Decides which pods on other nodes affect the eviction of the pods on the drained nodes.
+/// Some pods on nodes that are not drained still affect a drain, for example through a shared PDB. This filter finds
+/// those pods.
 private struct DrainRelevantPodFilter {
-    /// The pods that a drain evicts in one namespace, and the PDBs and label selectors that affect these evictions.
+    /// The data of one namespace that matters for a drain: the pods to evict, their PDBs, and related label selectors.
     private struct NamespaceRules {
         /// The pods to evict. Of several pods with the same pod template, only one needs to be listed.
         var evicted: [Pod] = []
         /// The PDBs that select a pod to evict.
         var budgets: [DisruptionBudget] = []
-        /// Label selectors for other pods that affect the evictions. The selectors come from the topology spread
-        /// constraints of the evicted pods. They also select the pods to which a Kubernetes operator can fail over.
+        /// Label selectors for other pods that affect the evictions. Some selectors come from the topology spread
+        /// constraints of the evicted pods. Others select the pods that a Kubernetes operator needs for a failover.
         var selectors: [LabelSelector] = []
         var terms: Set<PodAffinityTerm> = []
     }
@@ -102,9 +103,9 @@ private struct DrainRelevantPodFilter {
     func isRelevant(_ pod: Pod) -> Bool {
         if pod.describesItsNode || pod.workload.map(workloads.contains) == true { return true }
         if bindPorts && !pod.hostPorts.isEmpty || haveVolumes && pod.mountsVolumes { return true }
-        // Keep pods that request devices in the reduced copy of the cluster. When a pod is left out, its requests are
-        // subtracted from its node's allocatable resources. That does not work for devices, because a driver may report
-        // their number instead of the kubelet.
+        // Keep each pod that requests devices, such as GPUs, in the reduced copy of the cluster. Other pods can be
+        // dropped, because their requests are then subtracted from the node's `allocatable`. But a device may be
+        // missing from `allocatable`, because its driver reports it instead of the kubelet.
         if haveDevices, !pod.requests.extended.isEmpty { return true }
         if webhooks.contains(where: { $0.isServed(by: pod) }) { return true }
         if let rules = rulesByNamespace[pod.id.namespace] {

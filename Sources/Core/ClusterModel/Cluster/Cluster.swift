@@ -28,15 +28,16 @@ package struct Cluster: Hashable, Sendable {
     package var webhooks: [AdmissionWebhook] = []
     /// The ResourceQuotas that limit pods. Empty if the snapshot contains none.
     package var quotas: [PodResourceQuota] = []
-    /// Groups of workloads that together form one service. Maps each member to the sorted list of its whole group.
+    /// Groups of workloads that together form one application. Maps each member to the sorted list of its whole group.
     /// Empty in most clusters.
     ///
-    /// Evenkeel applies its own disruption limit to workloads without a PDB, and the members of a group share one such
-    /// limit. A group is one of these: single-pod workloads behind one Service, the workloads of one custom resource,
-    /// or a LeaderWorkerSet.
+    /// Evenkeel applies its own disruption limit to workloads without a PDB. The members of a group share one such
+    /// limit. There are three kinds of groups: single-pod workloads behind one Service, the workloads of one custom
+    /// resource, and a LeaderWorkerSet.
     package var serviceGroups: [WorkloadID: [WorkloadID]] = [:]
-    /// The StatefulSets that hold the leader pods of LeaderWorkerSets. Each leader pod has its own StatefulSet of
-    /// workers. `serviceGroups` puts a leader StatefulSet and its worker StatefulSets into one group.
+    /// The leader StatefulSets of LeaderWorkerSets. In a LeaderWorkerSet, one StatefulSet has all leader pods, and each
+    /// leader pod has its own StatefulSet of workers. The property `serviceGroups` lists all these StatefulSets as one
+    /// group.
     package var groupLeaders: Set<WorkloadID> = []
     /// DaemonSets whose pods are selected by a Service.
     package var daemonSetsWithService: Set<WorkloadID> = []
@@ -72,21 +73,21 @@ package struct Cluster: Hashable, Sendable {
     package var lastReport: Instant?
     /// The time when the snapshot was anonymized. Nil if it has the real names.
     package var anonymizedAt: Instant?
-    /// The value of `allNodeBoundServices` in the full cluster. Set only in a reduced copy of the cluster, which lacks
-    /// the pods that are needed to compute the value.
+    /// The value of `allNodeBoundServices`, computed on the full cluster. Set only in a reduced copy of the cluster.
+    /// Such a copy lacks some pods, so it cannot compute the value itself.
     var cachedNodeBoundServices: [NonEvictedWorkload]?
-    /// The value of `exceededQuotas` in the full cluster. Set only in a reduced copy of the cluster, which lacks the
-    /// pods that are needed to compute the value.
+    /// The value of `exceededQuotas`, computed on the full cluster. Set only in a reduced copy of the cluster. Such a
+    /// copy lacks some pods, so it cannot compute the value itself.
     var cachedExceededQuotas: [String: [QuotaUsage]]?
-    /// The value of `unavailableComponents` in the full cluster. Set only in a reduced copy of the cluster, which lacks
-    /// the pods that are needed to compute the value.
+    /// The value of `unavailableComponents`, computed on the full cluster. Set only in a reduced copy of the cluster.
+    /// Such a copy lacks some pods, so it cannot compute the value itself.
     var cachedUnavailableComponents: [UnavailableRequiredComponent]?
-    /// By workload: the HorizontalPodAutoscaler that sets how many pods it has.
+    /// The name of each workload's HorizontalPodAutoscaler.
     package var autoscalers: [WorkloadID: String] = [:]
     /// The volumes and Services that refer to a node's address or host name, keyed by that address or name.
     package var dependents: [String: Set<String>] = [:]
-    /// Whether KubeVirt protects its virtual machines with PDBs in the full cluster. Set only in a reduced copy of the
-    /// cluster, which lacks the PDBs or pods that are needed to find this out.
+    /// Whether KubeVirt protects its virtual machines with PDBs, computed on the full cluster. Set only in a reduced
+    /// copy of the cluster. Such a copy lacks some PDBs or pods, so it cannot compute the value itself.
     var hasMachineBudgets: Bool?
 
     package init(
@@ -177,8 +178,8 @@ package struct Cluster: Hashable, Sendable {
         return other
     }
 
-    /// The expected pod count of a PDB, as the disruption controller computes it. Sums the replicas of the selected
-    /// workloads. A pod whose controller has no replica count adds one.
+    /// The expected pod count of a PDB, as the disruption controller computes it. Sums the desired replicas of the
+    /// selected workloads. For a workload without a replica count, the number of its selected pods is added instead.
     package func expectedPods(of budget: DisruptionBudget) -> Int {
         let selected = pods.filter { budget.selects($0) && !$0.isFinished }
         let counted = Set(selected.compactMap(\.workload)).compactMap { workloads[$0]?.replicas }

@@ -6,7 +6,7 @@ package struct OrchestratorWording: Hashable, Sendable, Codable {
     package var budget = "PDB"
     /// This orchestrator's word for a node that accepts no new pods, whatever the cause.
     package var cordoned = "cordoned"
-    /// The word that messages use for a node that stays out of service after a drain: "cordoned" in Kubernetes,
+    /// The word in messages for a node that stays out of service after a drain. It is "cordoned" in Kubernetes, and
     /// "closed" in ECS and Compose.
     package var closed = "cordoned"
     /// The word for removing a pod from its node.
@@ -23,7 +23,7 @@ package struct OrchestratorWording: Hashable, Sendable, Codable {
     package var scratch = "emptyDir volumes"
     /// The phrase for the resources that a pod reserves on its node.
     package var requests: LocalizableMessage = "the pod's requests"
-    /// The text that explains why a pod that runs on every node is not evicted.
+    /// The text that explains why a drain does not evict a DaemonSet pod, or its equivalent in another orchestrator.
     package var daemonPodText: LocalizableMessage = "its DaemonSet would make it again right here"
     /// The text that describes nodes that the pod's node affinity excludes.
     package var excludedNodesText: LocalizableMessage = "outside its node affinity"
@@ -63,8 +63,8 @@ package struct OrchestratorWording: Hashable, Sendable, Codable {
     /// Translates a message into this orchestrator's words, and keeps its arguments unchanged.
     package func translate(_ message: LocalizableMessage) -> LocalizableMessage { message.mapLiterals(translate) }
 
-    /// The words that are stored in a plan file: only those that are needed to display the plan. The other words occur
-    /// only in the texts of findings, which the plan file already contains in their final form.
+    /// The properties that are stored in a plan file. Only the words for displaying the plan are stored. The other
+    /// words occur only in findings, and the plan file already has the complete text of each finding.
     private enum CodingKeys: String, CodingKey, CaseIterable {
         case pod, budget, cordoned, server, scratch, eviction, evicted
 

@@ -12,7 +12,7 @@ package enum SnapshotWarning: Hashable, Sendable {
     case notPermitted(kind: String)
     /// The API does not serve this kind.
     case notServed(kind: String)
-    /// A warning or note that only one orchestrator, such as Docker Swarm, has. `fix` is the advice for the user.
+    /// A warning or note that is specific to one orchestrator, such as Docker Swarm. `fix` is the advice for the user.
     case remark(LocalizableMessage, fix: LocalizableMessage, isWarning: Bool)
 }
 

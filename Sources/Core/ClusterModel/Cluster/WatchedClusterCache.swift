@@ -17,7 +17,8 @@ package struct WatchedClusterCache: Sendable {
     /// For each workload: its pods that are not Ready or are terminating. Only pods with an ordinal in their name, as
     /// in a StatefulSet, are listed.
     private var unready: [WorkloadID: Set<PodID>] = [:]
-    /// For each workload with `minReadySeconds`: the healthy pods that may not have been Ready for that long yet.
+    /// For each workload with `minReadySeconds`: the Ready pods that are not known to be available yet. A pod becomes
+    /// available when it has been Ready for `minReadySeconds`.
     private var minReadyWaits: [WorkloadID: [PodID: MinReadySecondsTimer]] = [:]
 
     private struct MinReadySecondsTimer: Sendable {
@@ -139,10 +140,11 @@ extension WatchedClusterCache {
         }
     }
 
-    /// Returns how many more pods than desired the PDB's workloads have. Terminating pods are not counted. Negative if
-    /// pods are missing.
+    /// Returns the number of pods of the PDB's workloads, minus their desired replicas. Terminating pods are not
+    /// counted. Negative if pods are missing.
     ///
-    /// All pods of these workloads are counted, even if the PDB selects only one pod, such as a database primary.
+    /// A PDB may select only one pod of a workload, such as a database primary. All pods of the workload are still
+    /// counted.
     package func surplus(under budget: DisruptionBudget) -> Int {
         let selection = selections[budget.id, default: PDBPodCounts()]
         return selection.pods.keys.reduce(0) { sum, key in
@@ -193,9 +195,9 @@ extension WatchedClusterCache {
     }
 
     private mutating func count(_ pod: Pod, by sign: Int) {
-        // Do not count batch pods among the healthy pods of their workload. A Kubernetes operator's custom resource may
-        // own both server pods and job pods. A run waits until the workload's pods are healthy again, and must not wait
-        // for the job pods.
+        // Do not count batch pods among the healthy pods of their workload. A run uses the count to wait until a
+        // workload has recovered, and must not wait for batch pods. One workload can have both server pods and batch
+        // pods, for example a custom resource of a Kubernetes operator.
         let workload = pod.isBatch ? nil : pod.workload
         if pod.isHealthy, let workload {
             let healthy = healthyPods[workload, default: 0] + sign

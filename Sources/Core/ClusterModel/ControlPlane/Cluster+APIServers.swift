@@ -20,8 +20,8 @@ extension Cluster {
         node.kubeletVersion?.reaches(target) == true && !hasOlderServer(on: node, than: target)
     }
 
-    /// Whether the node's kubelet version matches `target`, and the node's API server (if its version is known) is not
-    /// older than `target`.
+    /// True if the node has the version `target`. The kubelet's version must match `target`. If the node has an API
+    /// server of a known version, that version must not be older than `target`.
     package func satisfies(_ target: Version, on node: Node) -> Bool {
         node.kubeletVersion?.satisfies(target) == true && !hasOlderServer(on: node, than: target)
     }
@@ -34,9 +34,9 @@ extension Cluster {
     /// Records the version of the API server on one node. Also updates the cluster's `serverVersion` once all API
     /// server pods show a newer version.
     ///
-    /// Without this update, `serverVersion` could stay outdated after an upgrade. It comes from `/version`, which
-    /// Evenkeel reads only when it has to list the whole cluster again. That may never happen, because a watch can
-    /// survive the restart of every API server.
+    /// `serverVersion` normally comes from `/version`. Evenkeel reads that endpoint again only when a watch is lost and
+    /// the whole cluster must be listed. But a watch can survive the restart of every API server. So without this
+    /// update, `serverVersion` could stay outdated after an upgrade.
     mutating func setEffectiveServerVersion(_ version: Version, on name: String) {
         effectiveServerVersions[name] = version
         let servers = controlPlane.servers.keys
@@ -48,8 +48,9 @@ extension Cluster {
 
     /// The version of the node's API server, read from its pod.
     ///
-    /// Nil in two cases in which the pod does not show the real version. A version without a patch number comes from
-    /// `--emulated-version`. A version more than three minor versions behind the kubelet comes from a custom image tag.
+    /// Nil if the pod does not seem to show the real version. There are two signs. If the patch number is missing, the
+    /// version comes from `--emulated-version`. If the version is more than three minor versions behind the kubelet, it
+    /// comes from a custom image tag.
     private func apiVersionFromPod(on node: Node) -> Version? {
         guard let server = effectiveServerVersions[node.name], server.patch != nil, let kubelet = node.kubeletVersion,
             let ahead = kubelet.minorsAhead(of: server), ahead <= 3

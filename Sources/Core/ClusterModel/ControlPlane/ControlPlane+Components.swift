@@ -81,11 +81,11 @@ extension Pod {
     /// true only for static pods.
     var mayRunControlPlane: Bool { components.map { !$0.isEmpty } ?? (isMirror || owner?.kind == "Node") }
 
-    /// The names from which Evenkeel recognizes a control-plane component. These are the pod's name without its node
+    /// The names that Evenkeel uses to recognize a control-plane component. These are the pod's name without its node
     /// suffix, and the values of labels such as `component`.
     ///
-    /// For a DaemonSet pod, only the DaemonSet's name is used. A metrics exporter often has the labels of the component
-    /// that it monitors, and would be mistaken for that component.
+    /// For a DaemonSet pod, the labels are ignored, and only the DaemonSet's name is used. The reason is that a metrics
+    /// exporter often has the labels of the monitored component. The exporter must not be mistaken for that component.
     fileprivate var ownNames: [String] {
         if isDaemon { return owner.map { [$0.name] } ?? [] }
         let end = node.map { "-\($0)" } ?? ""

@@ -5,7 +5,8 @@
 package struct ControlPlane: Hashable, Sendable {
     /// The health of an API server or etcd member, judged by its pod.
     package enum ComponentHealth: Hashable, Sendable {
-        /// The component's pod is Ready, or the cluster has no visible pods for this component at all.
+        /// The component's pod is Ready. Also used if no node shows a pod of this component, for example because it
+        /// runs as a system service.
         case healthy
         case notReady(PodID)
         /// Other nodes have a pod of this component, but this node has none.
@@ -118,11 +119,11 @@ private struct ControlPlanePods {
         }
     }
 
-    /// Returns the health of the pods of the cluster's own etcd, by node. `nodes` are the nodes that run its members.
+    /// Returns the health of the cluster's own etcd pods, by node. `nodes` are the nodes that run an etcd member.
     ///
-    /// If the system namespaces have no etcd pods, etcd pods in other namespaces are used instead. They are used only
-    /// if they run on a majority of `nodes`. With fewer pods, the cluster's etcd would have no quorum, and the API
-    /// would not answer. So those pods must belong to another etcd.
+    /// Normally these pods are in a system namespace. If no such pod exists, etcd pods in other namespaces are used,
+    /// but only if they run on a majority of `nodes`. The API server answers, so the cluster's own etcd must have a
+    /// majority running. A smaller set of pods therefore belongs to some other etcd.
     func etcdHealth(on nodes: Set<String>) -> [String: ControlPlane.ComponentHealth] {
         if !members.isEmpty { return members }
         let strays = nonSystemMembers.filter { nodes.contains($0.key) }

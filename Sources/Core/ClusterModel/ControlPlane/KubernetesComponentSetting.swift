@@ -5,18 +5,20 @@ package struct KubernetesComponentSetting: Hashable, Sendable {
     /// A flag such as `--feature-gates`, or a path in a configuration file, such as `memorySwap.swapBehavior`.
     package var name: String
     package var value: String
-    /// The node on which the argument is set. Nil if it applies to all nodes.
+    /// The node that has this flag or configuration value. Nil if the value applies to all nodes.
     package var node: String?
-    /// The object or file that sets the argument. Nil for a command line.
+    /// The object or file that contains this configuration value. Nil for a command-line flag.
     package var source: String?
 
     package init(component: String, name: String, value: String = "", node: String? = nil, source: String? = nil) {
         (self.component, self.name, self.value, self.node, self.source) = (component, name, value, node, source)
     }
 
-    /// The argument name for feature gates, also when a configuration file sets them.
+    /// The `name` of the setting for feature gates. The same name is used if the feature gates come from a
+    /// configuration file.
     package static let featureGates = "--feature-gates"
-    /// A node's cgroup version is stored as if it were an argument of the kubelet. This is the name of that argument.
+    /// Evenkeel stores a node's cgroup version like a setting of the kubelet. This constant is the name of that
+    /// setting.
     package static let cgroupVersion = "cgroups"
     /// The kubelet setting that refuses cgroup v1.
     package static let failCgroupV1 = "failCgroupV1"

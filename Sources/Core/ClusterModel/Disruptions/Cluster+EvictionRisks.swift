@@ -5,29 +5,31 @@ package struct EvictionRiskFinder: Sendable {
     /// For each StatefulSet with `OrderedReady`: the first pod that is not Ready or is stuck in Terminating. The
     /// StatefulSet recreates no pod with a higher ordinal until this pod recovers. `fix` is the advice for the user.
     private var blockingPods: [WorkloadID: (pod: PodID, fix: LocalizableMessage)] = [:]
-    /// The PersistentVolume name of each claim whose volume is local to one node, but has no node affinity.
+    /// The local volumes that have no node affinity. Maps each claim to the name of its PersistentVolume.
     private let unpinnedLocalVolumes: [ClaimID: String]
     /// The cluster's nodes. Only needed for local volumes without node affinity, so empty if `unpinnedLocalVolumes` is
     /// empty.
     private let nodes: [Node]
-    /// The PersistentVolume name of each claim whose volume has a single storage replica, on the node of its pod.
+    /// The volumes whose only storage replica is on the same node as their pod. Maps each claim to the name of its
+    /// PersistentVolume.
     private let onlyReplicas: [ClaimID: String]
     /// For each pod of a virtual machine that cannot be migrated: the claim that prevents the migration.
     private let machineDisks: [PodID: ClaimID]
-    /// The revision data of each StatefulSet that may recreate an evicted pod from a different revision, as in an
-    /// unfinished rolling update.
+    /// The revisions of some StatefulSets. A StatefulSet is listed if it may recreate an evicted pod from a different
+    /// revision, as in an unfinished rolling update.
     private let revisions: [WorkloadID: StatefulSetRevisions]
-    /// The StatefulSet revisions whose pods are all not Ready, by StatefulSet and revision name. The value is one of
-    /// these pods, as an example for messages.
+    /// The StatefulSet revisions that have pods, but no Ready pod. The keys are the StatefulSet and the revision name.
+    /// The value is one pod of the revision, as an example for messages.
     private let brokenRevisions: [WorkloadID: [String: PodID]]
-    /// Namespaces whose Pod Security level would reject the replacement of one of their pods.
+    /// The namespaces in which Pod Security admission would reject the replacement of an existing pod. The value is the
+    /// enforced level.
     private let strictNamespaces: [String: PodSecurityLevel]
     /// By namespace: exceeded quotas, which would reject a replacement pod.
     private let exceededQuotas: [String: [QuotaUsage]]
     private let unavailableWebhooks: [UnavailableWebhook]
     private let unavailableComponents: [UnavailableRequiredComponent]
-    /// The cluster's volumes, by claim. Only needed to find pods that depend on an unavailable component, so empty if
-    /// `unavailableComponents` is empty.
+    /// The cluster's volumes, by claim. They are needed only to find the pods that depend on an unavailable component,
+    /// such as a CSI controller. So the dictionary is empty if `unavailableComponents` is empty.
     private let volumes: [ClaimID: Volume]
 
     package init(_ cluster: Cluster) {
@@ -122,8 +124,8 @@ package struct EvictionRiskFinder: Sendable {
         )
     }
 
-    /// True if every eviction risk comes from a pod's own spec, and none from other objects such as volumes, quotas or
-    /// webhooks.
+    /// True if only a pod's own spec can make its eviction risky in this cluster. Other objects, such as volumes,
+    /// quotas or webhooks, cause no risk.
     package var hasOnlySpecRisks: Bool {
         uncountedDevices.isEmpty && blockingPods.isEmpty && unpinnedLocalVolumes.isEmpty && onlyReplicas.isEmpty
             && revisions.isEmpty
@@ -133,7 +135,8 @@ package struct EvictionRiskFinder: Sendable {
 }
 
 extension Cluster {
-    /// Returns advice for the user if this unhealthy pod keeps its StatefulSet from creating pods with higher ordinals.
+    /// An unhealthy pod can keep its StatefulSet from creating pods with higher ordinals. Returns advice for the user
+    /// on how to deal with such a pod.
     fileprivate func unblockingFix(from pod: Pod) -> LocalizableMessage {
         guard pod.terminating, let podNode = pod.node.flatMap(node) else {
             return "wait until \(pod.id) is Ready; repair it if it does not get there"

@@ -1,8 +1,8 @@
 /// The reason why a Kubernetes operator keeps blocking evictions with the PDB that it manages.
 package enum EvictionBlockReason: Hashable, Sendable {
-    /// The operator waits for this pod, which is not healthy.
+    /// The Kubernetes operator allows no eviction until this pod is healthy.
     case pod(PodID)
-    /// The operator's own controller has no healthy pod.
+    /// The Kubernetes operator itself is down: it has no healthy pod.
     case component(UnavailableRequiredComponent)
 }
 

@@ -95,7 +95,7 @@ package struct DisruptionBudget: Hashable, Sendable {
     /// first. When the node is cordoned, the operator moves the workload or relaxes the PDB.
     package struct ManagingOperator: Hashable, Sendable {
         package var name: String
-        /// A sentence for the user that describes how the Kubernetes operator reacts to a cordon.
+        /// A sentence for the user that describes how the PDB's Kubernetes operator reacts when a node is cordoned.
         package var actionText: LocalizableMessage
         /// Selects the pods that can take over from each other in a failover, such as the instances of a database. If
         /// only one pod matches, no failover is possible. Nil if the Kubernetes operator needs no pod to fail over to.

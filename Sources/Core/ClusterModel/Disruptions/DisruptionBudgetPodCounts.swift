@@ -34,12 +34,12 @@ package struct DisruptionBudgetPodCounts: Hashable, Sendable {
         return desired > 0 && healthy >= desired
     }
 
-    /// Returns how many evictions are allowed by the disruption limit that Evenkeel applies to workloads without a PDB.
-    /// Negative if too many pods are already unavailable.
+    /// Returns how many evictions Evenkeel allows for a workload without a PDB. Evenkeel applies its own disruption
+    /// limit, `share`, to such a workload. The result is negative if too many pods are already unavailable.
     ///
     /// - Parameter leavesBroken: If true, one eviction is allowed even if unhealthy pods have used up the limit. The
-    ///   workload's team did not choose this limit, so it must not block a drain forever. The exception has three
-    ///   conditions: no pod is missing, at least two pods are healthy, and at least half of the pods are healthy.
+    ///   workload's team did not choose this limit, so it must not block a drain forever. This extra eviction needs at
+    ///   least two healthy pods. Also, no pod may be missing, and at least half of the pods must be healthy.
     package func allowed(byDefault share: CountOrPercent, leavesBroken: Bool) -> Int {
         let maxUnavailable = share.roundedUp(of: desired)
         let allowed = maxUnavailable - max(0, desired - healthy)

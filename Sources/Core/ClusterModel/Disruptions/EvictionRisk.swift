@@ -4,7 +4,7 @@ package enum EvictionRisk: Hashable, Sendable {
     case unknownField(String)
     /// The replacement pod stays Pending until this scheduling gate is removed.
     case gate(String)
-    /// The pod claims devices that cannot be counted. The value is the reason.
+    /// The pod claims devices, such as GPUs, that Evenkeel cannot count. The value says why they cannot be counted.
     case devices(String)
     /// The pod uses a custom scheduler, whose rules are unknown.
     case scheduler(String)

@@ -1,6 +1,7 @@
 extension Cluster {
-    /// The maintenance that other controllers or users do on nodes, by node name. Detected from Node objects, from
-    /// upgrade pods, and from node locks that tools such as kured store on their DaemonSet. Scans all pods.
+    /// The maintenance that other controllers or users do on nodes, by node name. Evenkeel detects it from Node
+    /// objects, upgrade pods and node locks. Tools such as kured store a node lock on their DaemonSet. Each access
+    /// scans all pods.
     package var externalMaintenance: [String: ExternalMaintenance] {
         var found: [String: ExternalMaintenance] = [:]
         for workload in workloads.values {
@@ -29,8 +30,8 @@ extension Cluster {
 }
 
 extension Cluster {
-    /// Returns a copy of the cluster that treats the cordons of other Evenkeel runs and users like the work of another
-    /// tool. Each such node gets an `externalMaintenance` entry.
+    /// Returns a copy of the cluster in which some cordoned nodes count as maintained by another tool. These are the
+    /// nodes that a user or another run has cordoned with Evenkeel. Each of them gets an `externalMaintenance` entry.
     ///
     /// - Parameter run: The ID of the current run. The nodes that this run has cordoned stay unchanged.
     package func markingCordonsAsExternal(except run: String?) -> Cluster {
@@ -51,8 +52,8 @@ extension Pod {
     /// True if the pod has the label that Rancher's system-upgrade-controller sets on its upgrade pods.
     fileprivate var upgradesItsNode: Bool { labels["upgrade.cattle.io/plan"] != nil }
 
-    /// True if the pod reveals something about its node: that it is a control-plane node, or that another tool or user
-    /// is maintaining it.
+    /// True if Evenkeel can learn something about a node from this pod. The pod may show that the node is a
+    /// control-plane node. Or it may show that another tool or user is maintaining the node.
     var describesItsNode: Bool {
         isMirror || owner?.kind == "Node" || components != nil || upgradesItsNode || hold != nil
     }

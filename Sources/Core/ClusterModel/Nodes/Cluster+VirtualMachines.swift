@@ -1,12 +1,11 @@
 /// KubeVirt virtual machines, and what happens to them when their pods are evicted.
 extension Cluster {
-    /// True if KubeVirt creates a PDB for each VM that must not be stopped, as it did until version 1.6. A leftover PDB
-    /// of a deleted VM is ignored.
+    /// True if KubeVirt protects its VMs with PDBs. Until version 1.6, KubeVirt created a PDB for each VM that must not
+    /// be stopped. A leftover PDB of a deleted VM is ignored.
     var guardsMachinesByBudgets: Bool { hasMachineBudgets ?? !guardedMachines.isEmpty }
 
-    /// The pods of the VMs that KubeVirt restarts on eviction, instead of live-migrating them. KubeVirt creates no PDB
-    /// for such a VM, which is how Evenkeel recognizes it. Empty if this KubeVirt installation creates no PDBs for any
-    /// VM.
+    /// The pods of the VMs that KubeVirt restarts on eviction, instead of live-migrating them. Evenkeel recognizes such
+    /// a VM because it has no PDB, while other VMs have one. So the set is empty if no VM has a PDB.
     package var restartingMachines: Set<PodID> {
         if budgets.isEmpty || !guardsMachinesByBudgets { return [] }
         return Set(virtualMachinePods.map(\.id)).subtracting(guardedMachines)

@@ -35,8 +35,9 @@ package struct CustomNodeMetadata: Hashable, Sendable, Codable {
         return other
     }
 
-    /// Returns those of these labels, taints and annotations that `node` lacks, or has with another value. A zone or
-    /// region label is returned only if the node lacks it, so the node keeps its own zone and region.
+    /// Returns the labels, taints and annotations that must still be copied to `node`. An entry must be copied if the
+    /// node lacks it or has another value. Zone and region labels are an exception: the node's own values are never
+    /// overwritten.
     package func missing(on node: Node, annotations present: Labels = [:]) -> CustomNodeMetadata {
         var missing = self
         missing.labels = labels.filter { key, value in

@@ -1,9 +1,9 @@
 extension ExternalMaintenance {
-    /// The labels, annotations, taints and conditions by which Kubernetes operators, autoscalers and clouds show that
-    /// they are working on a node. Taken from their source code and manuals.
+    /// The signs that another tool, such as an autoscaler, is working on a node. A sign is a label, annotation, taint
+    /// or condition. The list is taken from the source code and manuals of these tools.
     ///
-    /// If a node matches several entries, the first one is used. So the weakest signs, which only show that the node
-    /// might be deleted, come last.
+    /// If a node matches several entries, the first one is used. So the weakest signs come last. They only show that
+    /// the node might be deleted.
     static let markers: [NodeMarker] = updates + drivers + repairs + deletions + possibleDeletions
 
     /// The name of kured, the Kubernetes reboot daemon. kured needs special handling, because it annotates a node
@@ -63,7 +63,8 @@ extension ExternalMaintenance {
         ),
     ]
 
-    /// The node markers (labels, annotations and the like) that show a driver reload, which evicts pods.
+    /// The node markers (labels, annotations and the like) that show that a tool is reloading a device driver. Such a
+    /// reload evicts pods.
     private static let drivers: [NodeMarker] = [
         NodeMarker(
             .annotation,
@@ -131,7 +132,8 @@ extension ExternalMaintenance {
         NodeMarker(.taint, "kops.k8s.io/scheduled-for-update", by: "kops", .deleting),
     ]
 
-    /// The node markers (labels, taints and the like) that show that a node may be deleted later, or may stay.
+    /// The node markers (labels, taints and the like) for a possible deletion. The marked node may be deleted later, or
+    /// may stay.
     private static let possibleDeletions: [NodeMarker] = [
         NodeMarker(.taint, "DeletionCandidateOfClusterAutoscaler", by: "the cluster autoscaler", .maybeDeleting),
         NodeMarker(.taint, "node.cluster.x-k8s.io/outdated-revision", by: "Cluster API", .maybeDeleting),

@@ -11,7 +11,7 @@ extension ExternalMaintenance {
         var key: String
         var agent: String
         var state: State
-        /// The values of the label, annotation or taint which mean that the other tool is not working on the node.
+        /// If the label, annotation or taint has one of these values, the other tool is not working on the node.
         var idleValues: Set<String>
 
         init(_ kind: Kind, _ key: String, by agent: String, _ state: State = .working, idleValues: Set<String> = []) {
@@ -27,8 +27,9 @@ extension ExternalMaintenance {
         }
     }
 
-    /// An index of the known labels, annotations, taints and conditions of other tools. Maps the first byte of a key to
-    /// the matching positions in `markers`. This is for speed: thousands of nodes have dozens of labels each.
+    /// An index into the table `markers`, which lists the known labels, annotations, taints and conditions of other
+    /// tools. Maps the first byte of a key to positions in the table. The index is for speed: thousands of nodes have
+    /// dozens of labels each.
     private static let markersByFirstByte = Dictionary(grouping: markers.indices) { markers[$0].key.utf8.first ?? 0 }
 
     /// Detects from a node's metadata that another tool is working on the node. If several entries of the table
@@ -93,6 +94,6 @@ extension ExternalMaintenance {
         }
     }
 
-    /// All label and annotation values by which other tools show that they are idle or have failed.
+    /// The label and annotation values of other tools that mean "idle" or "failed".
     package static let knownValues: Set<String> = markers.reduce(into: failureValues) { $0.formUnion($1.idleValues) }
 }

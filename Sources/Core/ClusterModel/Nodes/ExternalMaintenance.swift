@@ -19,7 +19,8 @@ package struct ExternalMaintenance: Hashable, Sendable {
     /// `machineconfiguration.openshift.io/state=Working`.
     package var marker: String
     package var state: State
-    /// The time when the work on the node, or the user's `evenkeel.io/hold` annotation, expires. Nil if unknown.
+    /// When the other tool's work on the node ends, or when the user's `evenkeel.io/hold` annotation expires. Nil if
+    /// unknown.
     package var until: Instant?
 
     package init(by agent: String, marker: String, state: State = .working) {
@@ -51,11 +52,11 @@ package struct ExternalMaintenance: Hashable, Sendable {
         return until <= moment
     }
 
-    /// Decides which entry to keep if a node has two, and `other` comes from a hold annotation (`evenkeel.io/hold`, a
-    /// request to keep the node in service).
+    /// Decides whether a node keeps this entry, instead of the entry `other`. Only matters if `other` is a hold. A hold
+    /// is the annotation `evenkeel.io/hold`, which asks to keep the node in service.
     ///
-    /// Returns true to keep this entry. That is the case if this entry makes the node unavailable, or if it is a hold
-    /// that lasts longer than `other`. Always false if `other` is not a hold.
+    /// True in two cases: this entry makes the node unavailable, or this entry is a longer hold. Always false if
+    /// `other` is not a hold.
     func takesPrecedence(_ other: ExternalMaintenance) -> Bool {
         guard other.state == .holding else { return false }
         guard state == .holding else { return takesNodeOut }

@@ -30,8 +30,8 @@ package struct Node: Hashable, Sendable {
         get { storage[0].unschedulable }
         _modify { yield &storage[0].unschedulable }
     }
-    /// The run or user that cordoned the node, from the annotation `evenkeel.io/cordoned-by`. Nil if the node was
-    /// cordoned without Evenkeel, even if an old annotation is left.
+    /// The run or user that has cordoned the node with Evenkeel, from the annotation `evenkeel.io/cordoned-by`. Nil if
+    /// another tool has cordoned the node. An old annotation is ignored in that case.
     package var cordonOwner: String? {
         get { storage[0].cordonOwner }
         _modify { yield &storage[0].cordonOwner }
@@ -136,7 +136,7 @@ package struct Node: Hashable, Sendable {
         get { storage[0].limits }
         _modify { yield &storage[0].limits }
     }
-    /// Images that this node does not have, and that some pod uses with `imagePullPolicy: Never`.
+    /// The images that are missing on this node. Lists only images that some pod uses with `imagePullPolicy: Never`.
     package var missingImages: Set<String> {
         get { storage[0].missingImages }
         _modify { yield &storage[0].missingImages }

@@ -3,7 +3,7 @@
 package enum PendingMaintenanceTaint {
     package static let taint = Taint(key: "evenkeel.io/to-be-serviced", effect: .preferNoSchedule)
 
-    /// The annotation that names the run which put the `PreferNoSchedule` taint on the node. Without this annotation,
-    /// the taint was not set by a run.
+    /// The annotation that says which run has put the `PreferNoSchedule` taint on the node. If the annotation is
+    /// missing, the taint was not set by a run.
     package static let ownerAnnotation = "evenkeel.io/steered-by"
 }

@@ -7,8 +7,8 @@ struct SystemMetadataKeys {
     /// Domains such as `karpenter.sh`. Every key in one of these domains, or in a subdomain, counts as set by the
     /// system and not by a user.
     private var domains: [String] = []
-    /// Single words of domain names. A key counts as set by the system if one of the dot-separated words of its domain
-    /// is in this set.
+    /// Words to look for in the domain of a label, taint or annotation key. The domain is split at its dots. If one
+    /// part is in this set, the key counts as set by the system and not by a user.
     private var domainParts: Set<Substring> = []
 
     func contains(_ key: String) -> Bool {

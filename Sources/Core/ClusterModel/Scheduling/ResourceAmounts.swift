@@ -95,8 +95,8 @@ package struct ResourceAmounts: Hashable, Sendable {
 
     /// Combines each amount with the amount of the same resource in `other`, for example by adding them.
     ///
-    /// - Parameter change: Combines two amounts. It must return the first amount if the second is 0, because it is not
-    ///   called for extended resources that `other` lacks.
+    /// - Parameter change: Combines two amounts. If `other` lacks an extended resource, the closure is skipped and the
+    ///   amount stays unchanged. To be consistent, the closure must return the first amount whenever the second is 0.
     @inline(__always)
     private mutating func change(by other: ResourceAmounts, _ change: (Int64, Int64) -> Int64) {
         cpu = change(cpu, other.cpu)

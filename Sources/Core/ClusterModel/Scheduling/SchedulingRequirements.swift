@@ -1,7 +1,7 @@
-/// The requirements that a pod has of a node, regardless of other pods: selector, affinity, tolerations, volumes,
-/// images, features and topology keys.
+/// What a pod needs from a node, regardless of other pods. Covers the node selector, affinity, tolerations, volumes,
+/// images, node features and topology keys.
 ///
-/// Pods with equal requirements can share a cached result.
+/// Pods with equal requirements fit the same nodes, so the matching nodes can be cached.
 package struct SchedulingRequirements: Hashable, Sendable {
     package var nodeSelector: Labels
     /// The required node affinity: a node must match at least one of these `nodeSelectorTerms`. Empty means no node
@@ -9,7 +9,8 @@ package struct SchedulingRequirements: Hashable, Sendable {
     package var nodeAffinity: [NodeSelectorTerm]
     /// The pod's tolerations. Nil if the taints of nodes are to be ignored.
     package var tolerations: [Toleration]?
-    /// Labels that the node must have for a topology spread, whatever their values.
+    /// The `topologyKey` of each of the pod's topology spread constraints. A node must have all these labels, with any
+    /// value.
     package var topologyKeys: [String]
     package var features: [String]
     package var images = ContainerImageRequirements()

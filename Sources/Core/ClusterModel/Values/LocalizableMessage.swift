@@ -1,5 +1,5 @@
-/// A message for the user that keeps its arguments, such as pod names, separate from its fixed words. So messages with
-/// the same fixed words can be grouped and translated.
+/// A message for the user, stored as fixed words and separate arguments, such as pod names. So messages with the same
+/// fixed words can be grouped and translated.
 ///
 /// For example, the message `"\(pod) has no controller"` has the fixed words `… has no controller`, which are its `id`.
 package struct LocalizableMessage: Sendable {

@@ -55,8 +55,9 @@ private struct QuantityNumericPart {
         if !seenDigit { return nil }
     }
 
-    /// Appends a nonzero digit to the number, after the `zeros` zero digits that precede it in the text. Zeros at the
-    /// very end of a number are never appended; they increase the exponent instead.
+    /// Appends some zeros and then one nonzero digit to the number. The parameter `zeros` is the number of zeros before
+    /// that digit in the text. Zeros at the very end of a number are never appended; they increase the exponent
+    /// instead.
     private mutating func add(_ digit: UInt8, after zeros: Int) {
         for next in repeatElement(UInt8(0), count: digits == 0 ? 0 : zeros) + [digit] {
             if digits < Self.limit {
@@ -68,8 +69,8 @@ private struct QuantityNumericPart {
         }
     }
 
-    /// Multiplies the number by the value of its suffix, such as `Gi`, and by 10 to the power of `ten`. Rounds up, and
-    /// clamps to `Int64.max`.
+    /// Returns the number multiplied by its suffix, such as `Gi`, and by a power of 10. The parameter `ten` is the
+    /// exponent of that power. Rounds up, and clamps to `Int64.max`.
     func times(_ unit: QuantitySuffix, ten: Int) -> Int64 {
         if digits == 0 { return 0 }
         let power = exponent + unit.ten + ten

@@ -21,7 +21,7 @@ extension Version {
         KubernetesDistribution.allCases.first { suffix.hasPrefix($0.rawValue) }
     }
 
-    /// True for k0s, whose workers may be only one minor older than the controllers:
+    /// True for a version of k0s. In k0s, workers may be only one minor version older than the control plane:
     /// <https://docs.k0sproject.io/stable/version-skew-policy/>.
     package var isK0s: Bool { distribution == .k0s }
 

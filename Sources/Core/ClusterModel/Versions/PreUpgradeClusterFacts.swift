@@ -1,31 +1,31 @@
 /// Facts about a cluster that only the checks before an upgrade need.
 package struct PreUpgradeClusterFacts: Hashable, Sendable {
-    /// The kinds of data for the upgrade checks that Evenkeel must fetch with an extra API request. The raw values are
-    /// stored in snapshots.
+    /// A kind of data that the upgrade checks need. Evenkeel fetches each kind with an extra API request. The raw
+    /// values are stored in snapshots.
     package enum ExtraAPIQuery: String, Hashable, Sendable, CaseIterable {
         case requestedAPIs, configuration
     }
 
-    /// The flags and configuration values of Kubernetes components in this cluster that some Kubernetes release removes
-    /// or restricts.
+    /// The flags and configuration values of the cluster's Kubernetes components. Lists only those that some Kubernetes
+    /// release removes or restricts.
     package var arguments: [KubernetesComponentSetting] = []
     /// The nodes whose kubelet arguments were read over SSH.
     package var inspectedNodes: Set<String> = []
     /// The add-ons in the cluster, with one entry for each installed version. Includes only add-ons whose maintainers
     /// publish which Kubernetes versions they support.
     package var addOns: [RunningAddOn] = []
-    /// The features that some Kubernetes release no longer supports, each with the objects that use it. The keys are
-    /// feature names from Evenkeel's table of Kubernetes releases.
+    /// The objects that use a feature which some Kubernetes release removes. The keys are feature names from Evenkeel's
+    /// table of Kubernetes releases.
     package var uses: [String: Set<String>] = [:]
-    /// The API versions that some Kubernetes release removes, each with the objects that clients have written in that
-    /// API version.
+    /// The objects that clients have created or updated through an old API version, by API version. Lists only API
+    /// versions that some Kubernetes release removes.
     package var writtenAPIs: [GroupVersionKind: Set<String>] = [:]
     /// The deprecated APIs that clients have used. Empty unless Evenkeel has fetched this list from the API server.
     package var deprecatedAPIs: [DeprecatedAPI] = []
     /// True if the cluster shows signs of kubeadm.
     package var isKubeadm = false
-    /// The minor versions that each node has been upgraded to so far, by node name. The planner fills this in while it
-    /// simulates an upgrade through several versions.
+    /// An upgrade can go through several minor versions, and the planner simulates it version by version. For each
+    /// node, this has the minor versions that the simulation has installed so far.
     package var passedMinors: [String: Set<Int>] = [:]
     /// The kinds of data that could not be read from the API, each with the reason.
     package var unreadParts: [ExtraAPIQuery: String] = [:]

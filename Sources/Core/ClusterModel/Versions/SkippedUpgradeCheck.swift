@@ -11,7 +11,7 @@ package struct SkippedUpgradeCheck: Hashable, Sendable {
 }
 
 extension Cluster {
-    /// The checks that were skipped because the user may not list some kind of object.
+    /// The checks that were skipped because the user has no permission to list some kind of object.
     package var missedChecks: [SkippedUpgradeCheck] {
         let refused = notes.compactMap { note -> String? in
             if case .notPermitted(let kind) = note { kind } else { nil }

@@ -50,8 +50,8 @@ package struct Version: Hashable, Sendable, Comparable, CustomStringConvertible 
             return false
         }
         if target.patch != nil, preRelease != target.preRelease { return false }
-        // The suffix may also match without its build number. A k0s kubelet reports only `+k0s`, even if the installed
-        // release is `+k0s.1`.
+        // Also accept this version if its suffix only lacks the target's build number. For example, a k0s kubelet
+        // reports only `+k0s`, even if the installed release is `+k0s.1`.
         return target.suffix.isEmpty || suffix == target.suffix
             || !suffix.isEmpty && target.suffix.hasPrefix("\(suffix).")
     }

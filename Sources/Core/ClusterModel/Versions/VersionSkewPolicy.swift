@@ -35,7 +35,8 @@ package struct VersionSkewPolicy: Hashable, Sendable {
         }
     }
 
-    /// How many minor versions a plan lets workers fall behind an API server whose minor version is `minor`.
+    /// How many minor versions the workers may be behind the API server in a plan. `minor` is the minor version of the
+    /// API server.
     package func plannedLag(ofServer minor: Int) -> Int { workersMaySkipMinors ? allowedLag(ofServer: minor) : 1 }
 
     /// The rules of upstream Kubernetes, used for unknown distributions.

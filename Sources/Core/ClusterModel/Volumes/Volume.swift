@@ -12,8 +12,8 @@ package struct Volume: Hashable, Sendable {
         case unbound
     }
 
-    /// The location of the data of a volume that has only one storage replica. The storage system blocks the drain of
-    /// the node with that replica.
+    /// The location of a volume's data, for a volume with only one storage replica. The storage system blocks the drain
+    /// of the node with that replica.
     package enum UnreplicatedDataLocation: Hashable, Sendable {
         /// The volume's only replica may be on any node of the cluster.
         case anywhere
@@ -92,8 +92,8 @@ package struct Volume: Hashable, Sendable {
             }
     }
 
-    /// The name under which Evenkeel tracks a CSI driver's capacity for new volumes of a StorageClass, as if it were an
-    /// extended resource. The unit is bytes.
+    /// Returns a resource name for a CSI driver's capacity in one StorageClass. Evenkeel tracks the capacity for new
+    /// volumes like an extended resource of a node. The unit is bytes.
     package static func capacityKey(of driver: String, for storageClass: String) -> String {
         "\(capacityKeyPrefix)\(driver) (class \(storageClass))"
     }

@@ -16,8 +16,8 @@ extension Cluster {
         }
     }
 
-    /// A copy of the cluster with an entry for each workload that is known only from its pods. The snapshot lacks the
-    /// object of such a workload, so its current number of pods is used as its replica count.
+    /// Returns a copy of the cluster with the missing workloads added. A snapshot may have the pods of a workload, but
+    /// not the workload object. The current number of these pods is then used as the replica count.
     package var countingUnreadWorkloads: Cluster {
         var counts: [WorkloadID: Int] = [:]
         for row in templateRanges {

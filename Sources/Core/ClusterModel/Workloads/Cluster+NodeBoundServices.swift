@@ -1,12 +1,12 @@
-/// A service whose pods a drain does not evict, such as a DaemonSet. Each pod is down while its node is down.
+/// A workload that a drain does not evict, such as a DaemonSet. Each of its pods is down while the pod's node is down.
 package struct NonEvictedWorkload: Hashable, Sendable {
     /// The display name: for example `DaemonSet ingress/nginx`, the common name of a set of static pods, or `Longhorn's
     /// storage`.
     package var name: String
     package var nodes: Set<String>
-    /// How many of the service's nodes may be out of service at once; at least one.
+    /// How many of the workload's nodes may be out of service at once; at least one.
     package var maxUnavailable: Int
-    /// An example pod of the service.
+    /// An example pod of the workload.
     package var pod: Pod
 
     /// The workload of the pods. Nil for static pods.
@@ -14,24 +14,24 @@ package struct NonEvictedWorkload: Hashable, Sendable {
 }
 
 extension Cluster {
-    /// The services that run as DaemonSets or static pods on several nodes, but not on all, such as an ingress
-    /// controller. Includes ``longhorn``.
+    /// The applications that run as DaemonSets or static pods on some nodes, such as an ingress controller. Each runs
+    /// on several nodes, but not on all. Includes ``longhorn``.
     ///
     /// Node agents, such as log collectors, are left out. Pods count as node agents if they run on more than half of
     /// the nodes and receive no external traffic. A DaemonSet that serves no clients is included only if a PDB covers
     /// it.
     package var nodeBoundServices: [NonEvictedWorkload] { allNodeBoundServices.filter { $0.nodes.count > 1 } }
 
-    /// The services whose pods a drain does not evict (DaemonSets or static pods), and that run on a single node. Such
-    /// a service is unavailable while its node is down.
+    /// The applications that run as a DaemonSet or static pod on a single node. A drain does not move such an
+    /// application, so it is unavailable while its node is down.
     package var singleNodeServices: [NonEvictedWorkload] {
         let singleNode = allNodeBoundServices.filter {
             $0.nodes.count == 1 && ($0.pod.isMirror || receivesExternalTraffic($0.pod))
         }
         guard singleNode.contains(where: \.pod.isMirror) else { return singleNode }
-        // Some static pods do not count as services. Skip those on control-plane nodes, because the control plane is
-        // checked separately. If the cluster has only one worker, skip its static pods too: they are usually just the
-        // worker's proxy to the API server.
+        // Leave out two kinds of static pods. The static pods on control-plane nodes are left out, because the control
+        // plane is checked separately. The static pods on a cluster's only worker are left out too. They are usually
+        // just the worker's proxy to the API server.
         let controlPlane = controlPlane
         let workers = Set(nodes.map(\.name).filter { !controlPlane.contains($0) })
         return singleNode.filter { !$0.pod.isMirror || $0.nodes.isStrictSubset(of: workers) }
@@ -82,8 +82,8 @@ extension Cluster {
     /// How many pods of this DaemonSet or set of static pods may be down at once. Nil means no limit.
     ///
     /// A drain never evicts these pods, but they are down while their node is down. So Evenkeel still respects their
-    /// PDB, if they have one. If they have no PDB but serve clients, more than half of them must stay up, because they
-    /// may share the load or need a quorum.
+    /// PDB, if they have one. Pods without a PDB are limited only if they serve clients. Such pods may share the load
+    /// or need a quorum, so more than half of them must stay up.
     private func maxUnavailable(of members: [Int]) -> Int? {
         let first = pods[members[0]]
         let count = DisruptionBudgetPodCounts(desired: members.count, healthy: members.count { pods[$0].isHealthy })
@@ -98,9 +98,9 @@ extension Cluster {
 }
 
 extension Pod {
-    /// True if the pod uses the host network, and its node selector has other labels than OS and architecture. Such a
-    /// pod probably serves clients even without a declared port, as keepalived does. A mere node agent, such as a log
-    /// collector, selects nodes only by OS or architecture.
+    /// True if the pod uses the host network, and runs only on specially labeled nodes. Such a pod probably serves
+    /// clients even without a declared port, as keepalived does. The OS and architecture labels are ignored here,
+    /// because node agents such as log collectors select nodes by them too.
     fileprivate var usesHostNetworkOnSelectedNodes: Bool {
         isInHostNetwork
             && nodeSelector.keys.contains { !$0.hasSuffix("kubernetes.io/os") && !$0.hasSuffix("kubernetes.io/arch") }

@@ -1,8 +1,8 @@
 /// Limits on evictions that apply even if the PDB allows more.
 extension Cluster {
     /// Returns how many pods of the workload must stay healthy during evictions, even if its PDB requires fewer. If the
-    /// pods may form a quorum, a majority must stay. If they serve an admission webhook that a drain needs, one pod
-    /// must stay.
+    /// workload may need a quorum, a majority must stay healthy. If the workload serves an admission webhook that
+    /// affects drains, one pod must stay healthy.
     ///
     /// - Parameter pod: Any pod of the workload.
     package func podsToKeep(besides pod: Pod) -> Int {
@@ -11,9 +11,9 @@ extension Cluster {
         return webhooks.contains { !$0.scope.isEmpty && $0.isServed(by: pod) } ? 1 : 0
     }
 
-    /// Returns how many pods of a workload may be evicted at once. `allowed` is the number that the PDB allows. That
-    /// number is lowered if the workload needs more healthy pods, for example for a quorum (see `podsToKeep`). It is
-    /// never lowered below one.
+    /// Returns how many pods of a workload may be evicted at once. The parameter `allowed` is the number of evictions
+    /// that the PDB allows. The result is lower if more pods must stay healthy, for example for a quorum (see
+    /// `podsToKeep`). But if the PDB allows any eviction, the result is at least one.
     package func maxConcurrentEvictions(_ allowed: Int, of healthy: Int, like pod: Pod) -> Int {
         allowed < 2 ? allowed : min(allowed, max(1, healthy - podsToKeep(besides: pod)))
     }

@@ -1,16 +1,18 @@
-/// Evenkeel applies a default disruption limit to workloads without a PDB. Workloads that together form one service
-/// share a single limit. With one limit each, all could be down at once: for example three StatefulSets with one pod
-/// each.
+/// Evenkeel applies its own disruption limit to workloads without a PDB. Sometimes several workloads form one
+/// application, such as three StatefulSets with one pod each. With separate limits, all three pods could be evicted at
+/// once. So such workloads share one limit.
 extension Cluster {
-    /// Returns the workload that identifies a shared disruption limit. Evenkeel applies its own limit to workloads
-    /// without a PDB, and workloads that form one service share one limit. The first of these workloads identifies the
-    /// limit. A workload that shares no limit is returned itself.
+    /// Returns the first workload of this workload's group, or the workload itself if it has no group. A group is a set
+    /// of workloads that form one application.
+    ///
+    /// Evenkeel applies its own disruption limit to workloads without a PDB. A group shares one such limit, and the
+    /// returned workload serves as the limit's key.
     package func defaultBudgetOwner(of workload: WorkloadID) -> WorkloadID {
         serviceGroups.isEmpty ? workload : serviceGroups[workload]?.first ?? workload
     }
 
-    /// The display name of the disruption limit that Evenkeel applies to the workload if it has no PDB. Several
-    /// workloads may share the limit, as in `StatefulSet shop/keeper-0 and 2 others`.
+    /// Evenkeel applies its own disruption limit to a workload without a PDB. Returns the name of that limit for
+    /// messages. If several workloads share the limit, the name looks like `StatefulSet shop/keeper-0 and 2 others`.
     package func defaultBudgetName(of workload: WorkloadID) -> String {
         guard let members = serviceGroups[workload], let first = members.first else { return "\(workload)" }
         return "\(first) and \((members.count - 1).counted("other"))"
@@ -20,8 +22,8 @@ extension Cluster {
 extension Cluster {
     /// Counts the desired and the fully healthy pod groups of a LeaderWorkerSet. Nil for other workloads.
     ///
-    /// Evenkeel's disruption limit for workloads without a PDB counts these groups instead of pods, because evicting
-    /// one pod restarts its whole group.
+    /// Evicting one pod of a LeaderWorkerSet restarts the pod's whole group. So if there is no PDB, Evenkeel limits the
+    /// number of unavailable groups, instead of pods.
     package func groups(ledBy leaders: WorkloadID) -> DisruptionBudgetPodCounts? {
         guard groupLeaders.contains(leaders) else { return nil }
         let members = Set(serviceGroups[leaders] ?? [])

@@ -4,8 +4,8 @@ package struct ComponentRequiredForDrain: Hashable, Sendable {
     /// The usual names of the component's workload or static pods. In a cluster, the name may have the name of a Helm
     /// release as a prefix.
     private var names: [String]
-    /// If this component is a Kubernetes operator that relaxes its PDBs for a drain: the operator's name. See
-    /// `DisruptionBudget.ManagingOperator`.
+    /// The name of the Kubernetes operator, if this component is an operator that relaxes its PDBs for a drain.
+    /// Otherwise nil. See `DisruptionBudget.ManagingOperator`.
     private var operatorName: String?
     /// The workload kinds whose pods this component creates.
     private var kinds: Set<String>
@@ -148,7 +148,7 @@ extension String {
     }
 }
 
-/// A component that drains depend on, such as a scheduler or a CSI controller, and that has no healthy pod.
+/// A component that drains need, but that has no healthy pod. Examples are a scheduler and a CSI controller.
 package struct UnavailableRequiredComponent: Hashable, Sendable {
     let component: ComponentRequiredForDrain
     /// For example `Deployment cnpg-system/cnpg-controller-manager has 0 replicas`.
@@ -174,8 +174,8 @@ package struct UnavailableRequiredComponent: Hashable, Sendable {
 }
 
 extension Cluster {
-    /// The components that drains depend on, such as schedulers and CSI controllers, that are in the snapshot and have
-    /// no healthy pod.
+    /// The components that drains need, but that have no healthy pod. Examples are schedulers and CSI controllers. Only
+    /// components that appear in the snapshot are listed.
     package var unavailableComponents: [UnavailableRequiredComponent] {
         cachedUnavailableComponents ?? findUnavailableComponents()
     }

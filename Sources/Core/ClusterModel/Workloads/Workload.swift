@@ -36,7 +36,7 @@ package struct Workload: Hashable, Sendable {
     package var replicas: Int?
     /// Seconds a pod must be ready before it counts as available.
     package var minReadySeconds: Int
-    /// The nodes for which this workload holds a maintenance lock. For example, kured stores such a lock on its
+    /// The nodes that this workload has locked for its own maintenance. For example, kured stores such a lock on its
     /// DaemonSet before it reboots a node.
     package var lockedNodes: [String] = []
     /// True if a pod is stopped only after its replacement is healthy, so the workload loses no capacity.
@@ -57,8 +57,8 @@ package struct Workload: Hashable, Sendable {
     /// The Job's number of failed pods and its `backoffLimit`. Set only for a Job that counts an evicted pod as failed.
     package var jobFailures: JobFailureCount?
 
-    /// The key with which users ask that a pod is stopped only after its replacement is healthy. It is an annotation on
-    /// a Deployment, or a label on a Swarm service.
+    /// An annotation key on a Deployment, or a label key on a Swarm service. Users set it to change how the pods are
+    /// moved: the old pod is stopped only after its replacement is healthy.
     package static let moveAnnotation = "evenkeel.io/move"
     package static let startFirst = "start-first"
 
@@ -68,8 +68,8 @@ package struct Workload: Hashable, Sendable {
         self.minReadySeconds = minReadySeconds
     }
 
-    /// Creates a workload from the objects that it owns, such as ReplicaSets, and sums their replicas. Used if Evenkeel
-    /// reads only those objects from the API, and not the workload object itself.
+    /// Creates a workload from the objects that it owns, such as ReplicaSets, and sums their replicas. For some kinds,
+    /// such as an Argo Rollout, Evenkeel does not read the workload object itself from the API.
     package init(id: WorkloadID, parts: some Collection<Workload>) {
         let wanted = parts.reduce(0) { $0 + ($1.replicas ?? 0) }
         self.init(id: id, replicas: wanted, minReadySeconds: parts.map(\.minReadySeconds).max() ?? 0)

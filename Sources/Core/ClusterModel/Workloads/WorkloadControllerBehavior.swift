@@ -14,8 +14,9 @@ package struct WorkloadControllerBehavior: OptionSet, Sendable {
     /// The controller's pods are interchangeable, as in a Deployment. The pods of a StatefulSet are not treated as
     /// interchangeable, because they may need a quorum.
     static let hasInterchangeablePods = Self(rawValue: 4)
-    /// The controller is known to have a replica count, from which the disruption controller can compute a PDB's
-    /// expected pods. Without this flag, only the API server knows whether the controller has a replica count.
+    /// The controller is known to have a replica count. The disruption controller needs that count to compute a PDB's
+    /// expected pods. If this flag is not set, the controller may still have a replica count, but Evenkeel does not
+    /// know.
     static let isCountable = Self(rawValue: 8)
     /// `kubectl scale` changes the replica count.
     static let isScalable = Self(rawValue: 16)
@@ -60,8 +61,8 @@ package struct WorkloadControllerBehavior: OptionSet, Sendable {
         "Cluster": .members,
         // The Operator Lifecycle Manager recreates the pod of a CatalogSource.
         "CatalogSource": .recreates,
-        // The listener pod of GitHub Actions runners only waits for CI jobs and executes none, so evicting it
-        // interrupts no job.
+        // GitHub Actions runners have a listener pod, which only waits for CI jobs. It executes no job itself, so its
+        // eviction interrupts no work.
         "AutoscalingListener": .recreates,
         "VirtualMachineInstance": [.recreates, .isVirtualMachine],
         // The controllers of Longhorn. A ShareManager serves a volume to several nodes, and its pod can be recreated on

@@ -1,7 +1,8 @@
 /// The JSON output of `evenkeel plan --explain NODE --output json`, which explains why a node is in its wave.
 ///
-/// Each earlier wave has an entry. If the node cannot be drained in that wave, the entry has the keys `rule` and `why`.
-/// Otherwise the entry may have `cost`: how much the plan would grow.
+/// The output has one entry for each wave before the node's wave. If the node cannot be drained in that earlier wave,
+/// the keys `rule` and `why` give the reason. Otherwise the optional key `cost` says how many more waves and evictions
+/// the plan would need.
 package struct NodeExplanationDocument: Hashable, Sendable, Encodable {
     struct AssignedWaveEntry: Hashable, Encodable {
         var wave: Int

@@ -19,8 +19,8 @@ struct PlanFilePolicy: Hashable, Codable {
         var reason: String
         /// When the waiver (the user's acceptance of a finding) expires, as an RFC 3339 time in UTC.
         var expires: String
-        /// The user who has cordoned the node. If set, this waiver (an accepted finding) covers only a cordon that this
-        /// user has set.
+        /// The user who has cordoned the node. If set, this waiver accepts a cordon on the node only if this user has
+        /// set the cordon.
         var cordonOwner: String?
     }
 

@@ -1,7 +1,8 @@
 import ClusterModel
 
-/// The plan request, as stored under the JSON key `campaign` of a plan file. `purpose` is `upgrade` (with `version` and
-/// optional `via`), `service`, or `replace` (with `node` and optional `with`).
+/// The plan request, as stored under the JSON key `campaign` of a plan file. The key `purpose` is `upgrade`, `service`
+/// or `replace`. An upgrade has the key `version`, and optionally `via`. A replacement has the key `node`, and
+/// optionally `with`.
 struct StoredPlanRequest: Hashable, Codable {
     var purpose: String
     var version: String?
@@ -12,7 +13,7 @@ struct StoredPlanRequest: Hashable, Codable {
     var skipsMinors: Bool?
     var selector: PlanFileLabelSelector
     var nodes: [String]?
-    /// The node to replace. `with` names its replacement.
+    /// The node to replace. The property `with` names the new node.
     var node: String?
     var with: String?
     var deleteNode: Bool?

@@ -63,8 +63,8 @@ package struct PlanFile: Hashable, Sendable, Codable {
         guard apiVersion == Self.apiVersion, kind == Self.kind else {
             throw PlanFileError.kind(apiVersion: apiVersion, kind: kind)
         }
-        // `createdAt` is required, because it decides whether a waiver (a finding that the user has accepted) had
-        // expired at planning time.
+        // The key `createdAt` is required. It is needed to check whether a waiver had already expired at planning time.
+        // A waiver is the user's acceptance of a finding.
         createdAt = try container.decode(Instant.self, forKey: .createdAt)
         namesReplacedAt = try container.decodeIfPresent(Instant.self, forKey: .namesReplacedAt)
         nodeUIDs = try container.decodeIfPresent([String: String].self, forKey: .nodeUIDs)

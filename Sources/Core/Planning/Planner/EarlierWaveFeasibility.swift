@@ -10,8 +10,8 @@ struct EarlierWaveFeasibility {
     private let controlPlane: ControlPlane
     private var wave: Wave { plan.waves[index] }
 
-    /// Prepares a test of whether the node `name` could be drained in the earlier wave at `index`. `plannedWave` is the
-    /// index of the wave in which the plan drains the node now.
+    /// Prepares a test of whether a node could be drained in an earlier wave. `name` is the node, and `index` is the
+    /// index of the earlier wave. `plannedWave` is the index of the node's current wave.
     init(_ plan: Plan, at index: Int, adding name: String, from plannedWave: Int, in cluster: Cluster) {
         self.plan = plan
         self.index = index
@@ -37,8 +37,8 @@ struct EarlierWaveFeasibility {
         var moves = kept + found
         if rejection == nil, let violation = firstViolation(moves: moves) { rejection = forbidden(by: violation) }
         if let first = rejection {
-            // The enlarged wave is not valid while its pods keep their planned target nodes. Try again with new target
-            // nodes for all pods of the wave.
+            // With the added node, the wave is not valid if its pods keep their planned target nodes. Try again with
+            // new target nodes for all pods of the wave.
             guard let fresh = replannedMoves(), firstViolation(moves: fresh) == nil else { return first }
             moves = fresh
         }
@@ -55,7 +55,8 @@ struct EarlierWaveFeasibility {
         return waveRequest
     }
 
-    /// A reason why the node cannot join the earlier wave, if one can be found without checking pods.
+    /// Why the node cannot join the earlier wave. Uses only quick checks, which do not look at pods. Nil if these
+    /// checks find no reason.
     private var quickRejection: (NodeExplanation.BlockingRule, String)? {
         if let version = wave.version, let wanted = plannedWave.version, version != wanted {
             return (.version, "it takes its nodes to \(version), and \(name) goes to \(wanted)")
@@ -70,8 +71,8 @@ struct EarlierWaveFeasibility {
         return nil
     }
 
-    /// The reason why the node cannot join the earlier wave, if a control-plane node would then share the wave with
-    /// other nodes. A control-plane node must be drained alone.
+    /// Explains that the node cannot join the earlier wave, because a control-plane node must be drained alone. Nil if
+    /// no control-plane node would share the wave with other nodes.
     private var controlPlaneRejection: String? {
         let member = wave.nodes.first(where: controlPlane.contains)
         switch (controlPlane.contains(name), member) {
@@ -102,8 +103,8 @@ struct EarlierWaveFeasibility {
         .forbidden(by: violation.blockingRule, why: violation.text)
     }
 
-    /// Finds new target nodes for all pods of the earlier wave, including the pods of the added node. Nil if all these
-    /// nodes cannot be drained in one wave.
+    /// Plans the earlier wave again with the added node, and returns the new pod moves. Nil if the nodes no longer fit
+    /// into a single wave.
     private func replannedMoves() -> [PlannedPodMove]? {
         let fresh = planned(nodes, in: cluster)
         return fresh.waves.count == 1 && Set(fresh.nodes) == Set(nodes) ? fresh.waves.first?.moves : nil

@@ -2,8 +2,8 @@ package import ClusterModel
 
 /// Sorts the evictions of a wave so that the least important pods go first.
 ///
-/// Problems, such as an image that cannot be pulled, then show on low-priority pods. The run halts before it touches
-/// the important ones.
+/// A problem, such as an image that cannot be pulled, then hits a low-priority pod first. The run halts before it
+/// evicts the important pods.
 enum EvictionPrioritySorter {
     /// Returns the pod moves in eviction order. For speed, only indices are sorted: sorting the moves themselves would
     /// copy many strings in each comparison.

@@ -41,7 +41,7 @@ package struct NodeExplanation: Hashable, Sendable {
         package var waves: Int
         package var rounds: Int
         package var evictions: Int
-        /// The number of other nodes that could no longer be drained if the explained node moved to the earlier wave.
+        /// The number of other nodes that would drop out of the plan if this node moved to the earlier wave.
         package var nodesLeftOut: Int
     }
 

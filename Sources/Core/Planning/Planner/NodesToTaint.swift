@@ -1,8 +1,8 @@
 /// Decides which nodes get a taint because they are drained in a later wave. The taint makes the scheduler prefer other
 /// nodes for evicted pods.
 package enum NodesToTaint {
-    /// The nodes to taint while the wave at `index` is drained: those of later waves with the same target version. A
-    /// pod that moved to such a node would have to move again.
+    /// Returns the nodes to taint while the wave at `index` is drained. These are the nodes of later waves that install
+    /// the same version. The taint keeps evicted pods away from these nodes, so that the pods need not move again.
     ///
     /// The current wave is excluded, because its nodes are about to be cordoned. Waves for later versions are excluded,
     /// because they drain every node again anyway.

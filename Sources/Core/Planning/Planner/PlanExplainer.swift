@@ -5,8 +5,8 @@ package import ClusterModel
 package struct PlanExplainer: Sendable {
     private let plan: Plan
     private let cluster: Cluster
-    /// For at most this many earlier waves, the explainer computes how much the plan would grow with the node in that
-    /// wave. Each computation needs a new search.
+    /// The maximum number of times that the explainer plans again. It moves the node into an earlier wave and plans
+    /// again, to compute how much the plan would grow. Each time needs a new search.
     private let maxReplans = 12
 
     package init(_ plan: Plan, on cluster: Cluster) {

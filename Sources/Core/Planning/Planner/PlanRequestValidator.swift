@@ -1,7 +1,7 @@
 import ClusterModel
 
-/// Finds mistakes in a plan request and its policy: unknown node names, node pools without nodes, and expired waivers
-/// (findings that the user accepted until a date).
+/// Finds mistakes in a plan request and its policy: unknown node names, node pools without nodes, and expired waivers.
+/// A waiver is the user's acceptance of a finding, and has an expiry date.
 struct PlanRequestValidator {
     private let cluster: Cluster
     private let request: PlanRequest
@@ -15,8 +15,8 @@ struct PlanRequestValidator {
         self.now = now
     }
 
-    /// Returns findings for the mistakes in the request and the policy. Skips each kind of mistake that the findings in
-    /// `known` already report.
+    /// Returns findings for the mistakes in the request and the policy. The parameter `known` lists earlier findings. A
+    /// kind of mistake is skipped if an earlier finding already reports it.
     func findings(excluding known: [Finding]) -> [Finding] {
         var found: [Finding] = []
         if !known.contains(where: { $0.rule == .missingNode }) { found += missingNodes() }

@@ -5,8 +5,8 @@ typealias PlanVerification = @Sendable (PlanVerifier, Plan) -> [PlanViolation]
 /// The result of verifying a plan.
 package enum PlanVerificationResult: Sendable {
     case verified
-    /// The original plan had the violation `broken`. It is replaced by a plan from a second search, which passes
-    /// verification.
+    /// The original plan failed verification with this violation. A second search has found a valid plan, which
+    /// replaces the original plan.
     case replaced(by: Plan, violation: PlanViolation)
     /// The plan had this violation, and a second search found no valid plan that drains at least one node.
     case refused(PlanViolation)

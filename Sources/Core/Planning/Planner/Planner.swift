@@ -1,7 +1,7 @@
 package import ClusterModel
 
-/// Creates a complete plan for a request. An upgrade over several minor versions is split into hops, one for each
-/// version step. Each hop is planned on the cluster as the previous hop leaves it.
+/// Creates a complete plan for a request. An upgrade over several minor versions is split into version steps, called
+/// hops. The planner simulates each hop, and plans the next hop on the resulting cluster.
 package struct Planner: Sendable {
     private let cluster: Cluster
     private let ownCordons: [Waiver]
@@ -165,18 +165,18 @@ package struct Planner: Sendable {
 /// The hops (version steps of the upgrade) that are already planned, and the simulated cluster after them.
 private struct UpgradePlanningState {
     var state: PredictedClusterState
-    /// The policy for planning the next version of the upgrade. The policy asks for a number of canary nodes (workers
-    /// that are upgraded and observed first). Canary nodes of earlier versions are already subtracted from that number.
+    /// The policy for planning the next version step of the upgrade. It asks for fewer canary nodes than the original
+    /// policy, if earlier steps already had some. Canary nodes are workers that are upgraded and observed first.
     var policy: MaintenancePolicy
     var waves: [Wave] = []
     private var found: [Finding] = []
-    /// The warnings about unused waivers (a waiver is the user's acceptance of a finding). Each version of the upgrade
-    /// is planned separately, and may need other waivers. So a warning is kept only if the waiver is unused for every
-    /// version.
+    /// The warnings about unused waivers. A waiver is the user's acceptance of a finding. Each version step of the
+    /// upgrade is planned separately, and may use different waivers. So a warning is kept only if no version step uses
+    /// the waiver.
     private var unusedWaivers: Set<Finding>?
     var bounds = PlanLowerBounds(waves: 0, rounds: 0, evictions: 0)
-    /// The first hop (upgrade to one version) in which some control-plane node could not be upgraded. Later hops add no
-    /// waves to the plan, and are only checked for blocking findings.
+    /// The first version step (hop) that could not upgrade all control-plane nodes. Later steps add no waves to the
+    /// plan. They are only checked for blocking findings.
     private var blockedHop: BlockedVersionStep?
 
     private struct BlockedVersionStep {
@@ -195,8 +195,8 @@ private struct UpgradePlanningState {
         if let blockedHop {
             holdBack(hop, for: blockedHop)
         } else {
-            // The search has computed lower bounds, such as the minimum number of evictions. They are valid only while
-            // all pods are still on their original nodes. So `isFirst` is true only if no earlier wave has moved a pod.
+            // The search has computed lower bounds for this version step, such as the minimum number of evictions.
+            // Those bounds are valid only if no earlier wave has moved a pod. `isFirst` says whether this is the case.
             let bound = VersionStepLowerBounds(part, in: state.cluster, isFirst: waves.allSatisfy(\.moves.isEmpty))
             for var wave in part.waves {
                 wave.number = waves.count + 1
@@ -273,8 +273,8 @@ private struct UpgradePlanningState {
     }
 }
 
-/// Lower bounds for the numbers of waves, rounds of evictions, and evictions that the upgrade to one version needs. The
-/// bounds hold wherever the upgrades to earlier versions have moved the pods.
+/// The minimum numbers of waves, eviction rounds and evictions for one version step of an upgrade. Earlier steps may
+/// have moved pods to other nodes. These minimums are valid for any placement of the pods.
 private struct VersionStepLowerBounds {
     let bounds: PlanLowerBounds
 

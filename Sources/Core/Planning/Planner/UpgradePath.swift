@@ -1,13 +1,13 @@
 package import ClusterModel
 
-/// The versions through which an upgrade takes the nodes, following the version skew policy
+/// The sequence of versions that an upgrade installs on the nodes. It follows the version skew policy
 /// (<https://kubernetes.io/releases/version-skew-policy/>).
 ///
 /// API servers are upgraded one minor at a time. A kubelet is never newer than the oldest API server. A kubelet is at
-/// most three minors behind the newest API server (two before 1.28). Workers are upgraded only when the next
-/// control-plane step would break this limit. Most distributions require workers to pass through every minor.
+/// most three minors behind the newest API server (two before 1.28). Workers get an intermediate version only if the
+/// next control-plane step would break this limit. But most distributions require workers to pass through every minor.
 ///
-/// The version of a control-plane node is that of its API server. If the API server's version is unknown, the kubelet's
+/// The version of a control-plane node is the version of its API server. If that version is unknown, the kubelet's
 /// version is used.
 package struct UpgradePath: Hashable, Sendable {
     /// One step of the path: these nodes are upgraded to one version, control-plane nodes first.
@@ -105,8 +105,9 @@ package struct UpgradePath: Hashable, Sendable {
         for index in behind { (members[index].version, members[index].server) = (version, nil) }
     }
 
-    /// Adds a hop (an upgrade to one version) for the workers that would be too old once the API servers run `minor`.
-    /// Other workers are upgraded in the same hop, if that saves them an upgrade later.
+    /// Adds a version step (hop) for workers, before the API servers are upgraded to `minor`. The step includes every
+    /// worker that would otherwise be too old for those API servers. It also includes other workers, if that saves them
+    /// an upgrade later.
     private mutating func addWorkerHop(_ workers: inout [UpgradingNode], before minor: Int, target: Version) {
         let now = intermediateVersion(target.major, minor - 1)
         let limit = allowedLag(minor)
@@ -140,8 +141,8 @@ package struct UpgradePath: Hashable, Sendable {
         skipsMinors ? skewPolicy.allowedLag(ofServer: minor) : skewPolicy.plannedLag(ofServer: minor)
     }
 
-    /// Appends a hop (one version step). If the previous hop has the same version, the workers are added to that hop
-    /// instead.
+    /// Appends a version step (hop). If the step has only workers and the same version as the previous step, the two
+    /// steps are merged.
     private mutating func add(_ hop: VersionStep) {
         if let last = hops.indices.last, hops[last].version == hop.version, hop.controlPlane.isEmpty {
             hops[last].workers += hop.workers

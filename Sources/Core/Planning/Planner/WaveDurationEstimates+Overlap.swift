@@ -28,8 +28,8 @@ extension WaveDurationEstimates {
     }
 
     /// Estimates the duration of a group of overlapping waves. In the best case, as many nodes are maintained in
-    /// parallel as the policy allows. In the worst case, only as many as the largest wave has. The result never exceeds
-    /// the time of running the waves one after another.
+    /// parallel as the policy allows. In the worst case, the number of parallel nodes is the size of the largest wave.
+    /// The result never exceeds the time of running the waves one after another.
     private func overlappedTime(
         _ group: [(wave: Wave, time: EstimatedDurationRange)],
         _ policy: MaintenancePolicy,
@@ -37,9 +37,9 @@ extension WaveDurationEstimates {
         _ slow: LongGracePeriods
     ) -> EstimatedDurationRange {
         let nodes = group.flatMap { wave, _ in
-            // Estimate the drain time of one node by dividing the wave's rounds of evictions evenly among its nodes.
-            // When waves overlap, a node spends time only on its own evictions. It is not cordoned while it waits for
-            // the evictions of other nodes.
+            // Estimate the drain time of one node. When waves overlap, a node stays uncordoned while it waits for the
+            // evictions of other nodes. So only its own evictions count. Give each node an equal share of the wave's
+            // eviction rounds.
             var own = wave
             own.rounds = (wave.rounds + wave.nodes.count - 1) / max(1, wave.nodes.count)
             let drain = drain(of: own, policy: policy, in: cluster, slow: slow)

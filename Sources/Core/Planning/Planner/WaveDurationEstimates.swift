@@ -23,7 +23,7 @@ package struct EstimatedDurationRange: Hashable, Sendable, Codable {
 
 /// The expected durations of the steps of a wave: defaults, or times measured in earlier runs.
 package struct WaveDurationEstimates: Hashable, Sendable {
-    /// The time of one round: pods are evicted, and their replacements become Ready.
+    /// The time of one round of evictions: pods are evicted, and their replacements become Ready.
     package var round: EstimatedDurationRange
     /// The time of the playbook on one node, including the reboot.
     package var maintenance: EstimatedDurationRange
@@ -56,8 +56,8 @@ package struct WaveDurationEstimates: Hashable, Sendable {
     /// time. In one round, as many pods are evicted as the PDBs allow, and their replacements become Ready.
     var maxRounds: Int { max(1, Int(min(drainTimeout / max(round.high, 1), 1000))) }
 
-    /// Estimates the duration of the whole run. A wave takes as long as its slowest node. A canary wave (a small first
-    /// wave) also adds the time for which it is observed.
+    /// Estimates the duration of the whole run. A wave takes as long as its slowest node. A canary wave is a small
+    /// first wave that is observed afterwards. Its observation time is added too.
     package func estimate(of plan: Plan, in cluster: Cluster) -> EstimatedDurationRange {
         let times = waves(of: plan, policy: plan.policy, in: cluster)
         return overlapsWaves ? overlap(of: plan, lasting: times, in: cluster) : times.reduce(.zero) { $0 + $1 }
@@ -136,7 +136,8 @@ struct LongGracePeriods {
 
     init() {}
 
-    /// Each grace period is capped at the drain timeout.
+    /// Collects the long grace periods of the cluster's pods. Each grace period is capped at the drain timeout,
+    /// `drainLimit`.
     init(in cluster: Cluster, drainLimit: Double) {
         let restarting = cluster.restartingMachines
         for index in cluster.podIndices(whereTemplate: { $0.gracePeriod > 30 }) {

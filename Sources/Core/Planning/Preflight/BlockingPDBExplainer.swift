@@ -6,7 +6,8 @@ struct BlockingPDBExplainer {
     typealias Explanation = (rule: Finding.Rule, why: LocalizableMessage, fix: LocalizableMessage)
 
     private let context: PreflightContext
-    /// The unfinished pods of each workload. Without this index, explaining thousands of PDBs would take minutes.
+    /// An index of the unfinished pods, by workload. Without this index, explaining why thousands of PDBs block
+    /// evictions would take minutes.
     private let podsByWorkload: [WorkloadID: [Int]]
 
     init(context: PreflightContext) {
@@ -95,8 +96,8 @@ struct BlockingPDBExplainer {
             guard let pod = representativePod(of: limit), !context.canScheduleReplica(of: pod) else {
                 return "\(wait), or add a replica"
             }
-            // If this pod has no node, it is unschedulable, and an additional replica would be unschedulable too. In
-            // that case, suggest lowering `minAvailable`.
+            // Another replica would not be schedulable, so do not suggest one. If the existing pod has no node either,
+            // suggest lowering `minAvailable`. Otherwise suggest waiting until the pods are healthy.
             return context.indexed.initialNode[pod] == nil ? lowerMinAvailableFix(to: limit.healthy - 1) : wait
         }
         if let fix = stuckPodFix(for: limit) { return fix }
@@ -138,8 +139,9 @@ struct BlockingPDBExplainer {
         )
     }
 
-    /// The advice for a PDB that allows no eviction even when all pods are healthy. If some pods are unready, the
-    /// advice is to repair them first. Otherwise even the changed PDB would allow no eviction.
+    /// The advice for a PDB that allows no eviction even when all pods are healthy. The user must change such a PDB. If
+    /// some pods are unready, the advice is to repair them first. Otherwise the changed PDB would still allow no
+    /// eviction.
     private func impossibleBudgetFix(for limit: DisruptionLimit) -> LocalizableMessage {
         guard let pod = limit.firstUnready, !isUnschedulable(pod) else { return budgetChangeWithOwner(limit) }
         return "make its \(context.wording.pod)s ready, then \(budgetChangeWithOwner(limit))"
@@ -149,7 +151,7 @@ struct BlockingPDBExplainer {
         context.indexed.initialNode[pod] == nil && !context.canScheduleReplica(of: pod)
     }
 
-    /// Says that the PDB selects only a part of a workload, for example the primary of a database.
+    /// Builds the text that says that the PDB selects only some pods of a workload, such as a database primary.
     private func partialSelectionText(for limit: DisruptionLimit) -> LocalizableMessage {
         partlySelectedWorkload(of: limit).map { ", which it selects among those of \($0)" } ?? ""
     }

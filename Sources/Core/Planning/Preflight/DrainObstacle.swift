@@ -8,11 +8,11 @@ struct DrainObstacle {
     var rule: Finding.Rule
     var pod: PodID?
     var budget: BudgetID?
-    /// The object names that the user can give in a waiver to accept this problem. Empty if the problem cannot be
+    /// To accept this problem, the user gives one of these object names in a waiver. Empty if the problem cannot be
     /// accepted.
     ///
-    /// Nil selects default names: those of `pod` and its workload. Without a pod, the default is the name of the PDB,
-    /// or else of the node.
+    /// If nil, the names of `pod` and its workload are used. If there is no pod, the name of the PDB is used, or else
+    /// the name of the node.
     var subjects: [String]?
     var fact: ReleaseChangeID?
     var message: LocalizableMessage

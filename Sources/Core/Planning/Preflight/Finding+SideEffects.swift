@@ -1,7 +1,7 @@
 extension Finding {
     /// True if the finding describes a side effect of draining its node, such as the downtime of a single replica.
-    /// False for a blocking finding that the user has accepted. Such an accepted finding can be recognized because its
-    /// `subject` is set.
+    /// False for a blocking finding that the user has accepted. The code recognizes an accepted finding by its non-nil
+    /// `subject`.
     fileprivate var isSideEffect: Bool {
         severity != .obstacle && subject == nil && Self.sideEffectRules.contains(rule)
     }
@@ -13,8 +13,7 @@ extension Finding {
 }
 
 extension [Finding] {
-    /// Drops the findings about side effects of draining a node that is not in `nodes`. Only `nodes` are drained, so
-    /// those effects do not occur.
+    /// Drops the findings about side effects of drains that will not happen. Only the nodes in `nodes` are drained.
     func withEffects(onlyOn nodes: Set<String>) -> [Finding] {
         filter { finding in !finding.isSideEffect || finding.node.map(nodes.contains) != false }
     }

@@ -6,8 +6,8 @@ struct UnschedulableReason {
     var why: LocalizableMessage
     var fix: LocalizableMessage
 
-    /// Appends why the pod also cannot stay Pending until its own node is back. In the message, `reason.why` comes
-    /// directly after the node's name.
+    /// Extends the explanation with a second reason: why the pod cannot stay Pending until its own node is back. In the
+    /// message, `reason.why` comes directly after the node's name.
     mutating func add(_ reason: (why: LocalizableMessage, fix: LocalizableMessage?), waitingFor node: String) {
         why += "; and it cannot wait for \(node)\(reason.why)"
         fix += reason.fix.map { ", or \($0)" } ?? ""
@@ -104,7 +104,8 @@ struct PodNodeMismatchSummary {
         return "bring \(unavailableMatch) back to service first" + (counts.count == 1 ? "" : ", or \(fixForOthers)")
     }
 
-    /// The most useful advice for making the pod schedulable. Does not consider cordoned and NotReady nodes.
+    /// The most useful advice for making the pod schedulable on another node. Cordoned and NotReady nodes are not
+    /// considered here.
     private var fixForOthers: LocalizableMessage {
         if !hasNodeForImages, !requirements.images.isEmpty, !isTiedToHost { return fixForImages }
         switch Kind.allCases.first(where: { $0 != .unavailable && counts[$0] != nil }) {
@@ -153,8 +154,8 @@ struct PodNodeMismatchSummary {
         return "take kubernetes.io/hostname out of the pod's nodeSelector, if it can run elsewhere"
     }
 
-    /// The last part of the advice, if another object such as a custom resource manages the workload. It tells the user
-    /// to change the pod template in that object.
+    /// A hint for a workload that another object manages, such as a custom resource. The hint tells the user to change
+    /// the pod template in that object. It is appended to the advice.
     private var ownerHint: LocalizableMessage {
         manager.map { ", in the \($0.kind) \($0.name) that manages the pod" } ?? ""
     }

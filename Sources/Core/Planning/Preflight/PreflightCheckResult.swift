@@ -2,8 +2,8 @@ import ClusterModel
 
 /// The result of one preflight check. The user's waivers (accepted findings) are not yet applied to it.
 struct PreflightCheckResult {
-    /// The outage of a workload whose pod stays Pending until its own node is back. The user has accepted that with a
-    /// waiver.
+    /// A workload outage that the user has accepted with a waiver. The workload's pod stays Pending until its own node
+    /// is back.
     struct WaivedOutage {
         var pod: PodID
         var workload: WorkloadID
@@ -14,18 +14,18 @@ struct PreflightCheckResult {
     /// user's waivers (accepted findings).
     var findings: [Finding] = []
     var obstacles: [DrainObstacle] = []
-    /// The nodes that must not be drained, whichever findings the user has accepted. Some finding must tell the user
-    /// the reason.
+    /// The nodes that must not be drained. The user cannot override this by accepting findings. For each node, a
+    /// finding must tell the user the reason.
     var blockedNodes: [Int] = []
     /// Nodes that are not part of the maintenance at all. Later checks ignore them.
     var ignoredNodes: Set<Int> = []
     /// Pods that fit on no other node, and may stay Pending until their own node is back.
     var podsWaitingForNode: Set<Int> = []
-    /// The waivers (accepted findings) that the plan needs, so that they are not reported as unused. Waivers that match
-    /// an entry of `obstacles` need not be listed here.
+    /// The waivers that this check has used. A waiver is the user's acceptance of a finding. Listing a waiver here
+    /// prevents a warning that it is unused. A waiver need not be listed if it matches an entry of `obstacles`.
     var usedWaivers: Set<Waiver> = []
-    /// The outages of workloads whose pod stays Pending, as the user has accepted with a waiver. `PreflightRunner` adds
-    /// each outage to the existing warnings about that pod.
+    /// The workload outages that the user has accepted with a waiver. In each outage, a pod stays Pending until its own
+    /// node is back. `PreflightRunner` adds each outage to the existing warnings about that pod.
     var waivedOutages: [WaivedOutage] = []
     /// The pods whose outage this check explains in detail. `PreflightRunner` removes the less detailed
     /// `single-replica` findings of these pods.

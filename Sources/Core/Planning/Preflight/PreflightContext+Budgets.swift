@@ -9,7 +9,8 @@ extension PreflightContext {
         return "the default \(wording.limit) of \(limit.name)\(limit.isShared ? ", which serve together," : "") \(rule)"
     }
 
-    /// Describes how to let this many pods be down at once, and warns if their workload then loses its quorum.
+    /// Builds the advice for relaxing a disruption limit, such as a PDB, so that `pods` pods may be down at once. Adds
+    /// a warning if the workload would then lose its quorum.
     func fixToAllow(podsDown pods: Int, under limit: DisruptionLimit, _ workload: WorkloadID?) -> LocalizableMessage {
         let members = workload.flatMap { cluster.quorumMemberCount(of: $0) } ?? 0
         let quorumWarning: LocalizableMessage =

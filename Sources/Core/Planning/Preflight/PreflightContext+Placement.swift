@@ -6,10 +6,11 @@ extension PreflightContext {
         indexed.mayWaitForNode(pod, for: node, isUncordoned: assumesUncordon(node))
     }
 
-    /// True if the checks assume that the user will uncordon the node. That is the case if another user or tool has
-    /// cordoned the node, and the user has not accepted that cordon.
+    /// Whether the checks treat this cordoned node as if it were uncordoned. True if another user or tool has set the
+    /// cordon, and the user has not accepted it.
     ///
-    /// The user must remove such a cordon anyway. So the checks do not report problems that only the cordon causes.
+    /// The user must remove such a cordon before the run anyway. So the checks do not report problems that only the
+    /// cordon causes.
     private func assumesUncordon(_ node: Int) -> Bool {
         indexed.node(node).staysCordoned && waivers.matchingWaiver(for: .externalCordon, [nodeName(node)]) == nil
     }
@@ -77,15 +78,15 @@ extension PreflightContext {
 
     /// Explains why the pod could not return to its own node, even if that node were empty.
     ///
-    /// In the message, `why` directly follows the name of the node.
+    /// The result's property `why` is a sentence part. In the message, it directly follows the name of the node.
     func reasonNotToReturn(_ pod: Int, to node: Int) -> (why: LocalizableMessage, fix: LocalizableMessage?)? {
         if !indexed.letsPodsWait { return nil }
         let fits = indexed.fitsWhenEmpty(node, pod)
         var reason = mismatch(of: pod, with: node)
         if reason == nil, let (why, fix) = misschedulingReason(pod) { reason = (": \(why)", fix) }
         if let (why, fix) = reason {
-            // Give the advice only if following it is enough. It is useless if the pod is also too large for its node,
-            // or if a PDB does not let the pod stay Pending.
+            // Include the advice `fix` only if it solves the whole problem. It does not if the pod is also too large
+            // for its node. Nor does it if a PDB forbids leaving the pod Pending.
             return (why: why, fix: fits && budgetsAllowWaiting(of: pod, on: node) ? fix : nil)
         }
         if !fits { return (why: ": its next pod asks for more than that node has", fix: nil) }
@@ -117,7 +118,7 @@ extension PreflightContext {
         }
     }
 
-    /// Explains why the replacement pod may be scheduled to a node on which its images cannot run.
+    /// Explains why the replacement pod may be scheduled to a node that cannot run the pod's images.
     func misschedulingReason(_ pod: Int) -> (LocalizableMessage, LocalizableMessage)? {
         guard let misschedulingNode = indexed.nodeFilters.misschedulingNode(for: pod) else { return nil }
         let (needs, node) = (
@@ -140,8 +141,8 @@ extension PreflightContext {
     /// Builds the blocking finding for a pod that fits on no other node.
     ///
     /// - Parameters:
-    ///   - searchFailed: True if the search for waves could not plan the node, even with all findings that the user has
-    ///     accepted.
+    ///   - searchFailed: True if the search for waves could not plan the node, although it applied all of the user's
+    ///     waivers.
     ///   - mayReturn: False if pod affinity or topology spread also prevents the pod from returning to its own node.
     func obstacle(
         forUnschedulable pod: Int,
@@ -151,9 +152,10 @@ extension PreflightContext {
         mayReturn: Bool = true
     ) -> DrainObstacle {
         let id = indexed.pod(pod).id
-        // With a waiver, the user can accept that the pod stays Pending until its node is back. Suggest a waiver only
-        // if it unblocks the node, and the pod can return to the node.
-        // An earlier wave may have moved the pod to `node`. The waiver is checked against the pod's original node, so
+        // Decide whether to suggest a waiver. With a waiver, the user accepts that the pod stays Pending until its node
+        // is back. That helps only if the pod can return to the node.
+        //
+        // An earlier wave may have moved the pod to `node`, but waivers are checked against the pod's original node. So
         // both nodes must accept the pod.
         let mayReturn =
             mayReturn && indexed.fitsWhenEmpty(node, pod) && !indexed.soleNodeWebhookPods.contains(id)
@@ -174,7 +176,7 @@ extension PreflightContext {
     }
 
     /// True if the node's other pods can still be evicted while this pod stays Pending until the node is back. The
-    /// Pending pod uses up one disruption of its limit, such as a PDB.
+    /// Pending pod counts as one disruption under its PDB, or under Evenkeel's limit for workloads without a PDB.
     private func budgetsAllowWaiting(of pod: Int, on node: Int) -> Bool {
         var areEnough = true
         ledger.forEachLimit(of: pod) { limit in

@@ -72,15 +72,16 @@ extension PreflightContext {
 private struct ReplicatedSystemKey: Hashable {
     private var kind: String
     private var manager: OwnerReference?
-    /// Identifies a group of single-pod workloads behind the same Service, by the first workload of the group. Nil if
-    /// the pod is in no such group.
+    /// The first workload in the pod's group. A group consists of the single-pod workloads behind one Service, and its
+    /// first workload identifies it. Nil if the pod is in no such group.
     private var serviceGroup: WorkloadID?
     private var names: [String?]
 
     private static let nameLabels = ["app", "k8s-app", "app.kubernetes.io/name", "app.kubernetes.io/component"]
 
-    /// Creates the key that identifies the pod's replicated system. Nil unless another object owns the pod's workload,
-    /// or the pod shares a Service with other single-pod workloads.
+    /// Creates the key that identifies the pod's replicated system, such as a database cluster. A pod has a key in two
+    /// cases: another object owns its workload, or it shares a Service with other single-pod workloads. Otherwise
+    /// returns nil.
     init?(_ pod: Pod, in cluster: Cluster) {
         guard let id = pod.workload else { return nil }
         kind = id.kind

@@ -36,15 +36,16 @@ final class PreflightContext {
 
     func nodeName(_ node: Int) -> String { indexed.node(node).name }
 
-    /// Returns the waiver with which the user has accepted a blocking finding of this rule for one of the names in
-    /// `subjects`. Nil if there is none. An accepted finding becomes a warning.
+    /// Finds a waiver for this rule and one of the object names in `subjects`. Nil if there is none. With a waiver, the
+    /// user accepts a blocking finding, which then becomes a warning.
     func waiver(for rule: Finding.Rule, subjects: [String]) -> Waiver? {
         acceptsWaivers(for: rule) ? waivers.matchingWaiver(for: rule, subjects) : nil
     }
 
-    /// Whether the user can accept a finding of this rule in this plan. False if the finding is about a pod that fits
-    /// on no other node, and the plan removes the nodes permanently. Accepting would mean that the pod stays Pending
-    /// until its node is back, which never happens.
+    /// Whether the user can accept a finding of this rule in this plan.
+    ///
+    /// Normally the user can accept that a pod fits on no other node. The pod then stays Pending until its node is
+    /// back. If the plan removes the nodes permanently, the node never comes back, so the result is false.
     func acceptsWaivers(for rule: Finding.Rule) -> Bool {
         request.letsPodsWait || !ActiveWaivers.placementRules.contains(rule)
     }

@@ -1,14 +1,15 @@
 import ClusterModel
 
-/// The resource that a pod lacks on the node where it comes closest to fitting.
+/// A resource shortage that keeps a pod from being scheduled. It is measured on the node that comes closest to fitting
+/// the pod.
 struct ResourceShortfall {
     var node: Int
     var resource: Int
     var requested: Int64
     var missing: Int64
 
-    /// Finds the node on which the pod comes closest to fitting, and returns the resource that is missing most on that
-    /// node. Nil if the pod fits on one of the nodes.
+    /// Finds the node that comes closest to fitting the pod, and returns the largest resource shortage on that node.
+    /// Nil if the pod fits on one of the nodes.
     ///
     /// - Parameter free: Returns the free amount of a resource on a node.
     static func smallest(
@@ -44,8 +45,9 @@ struct ResourceShortfall {
 }
 
 extension IndexedCluster {
-    /// Returns the name of a CSI driver that is missing on all `nodes`. `resource` must stand for the volume attach
-    /// limit of that driver. Nil for other resources, or if some node has the driver.
+    /// Returns the name of a CSI driver if none of the `nodes` has that driver. The search treats each driver's volume
+    /// attach limit as a resource, so `resource` identifies the driver. Nil for other resources, or if some node has
+    /// the driver.
     func missingDriver(_ resource: Int, on nodes: [Int]) -> Substring? {
         let driver = SchedulerResourceModel.driver(ofResource: resources[resource])
         return nodes.allSatisfy { capacity[$0, resource] == 0 } ? driver : nil

@@ -1,11 +1,10 @@
 import ClusterModel
 
 extension PlacementRuleKinds {
-    /// Maps each scheduling rule to the finding rule that reports it. The list is in the order in which the rules are
-    /// reported.
+    /// Maps each scheduling rule to the finding rule that reports it. Earlier entries are reported first.
     ///
-    /// `.rounds` means that a PDB lets pods move only one after another. It comes before pod affinity, so that a pod
-    /// that both rules block is reported as a PDB deadlock.
+    /// `.rounds` means that a PDB lets pods move only one after another. It is listed before pod affinity. So if both
+    /// rules block a pod, the finding reports a PDB deadlock.
     static let reportingOrder: [(rule: Finding.Rule, broken: PlacementRuleKinds)] = [
         (.noCapacity, .capacity), (.podAntiAffinity, .antiAffinity), (.topologySpread, .spread),
         (.budgetDeadlock, .rounds),
@@ -16,7 +15,8 @@ extension PlacementRuleKinds {
 
     var count: Int { rawValue.nonzeroBitCount }
 
-    /// The position in `reportingOrder` of the rule in this set that is reported first.
+    /// The lowest position in `reportingOrder` among the scheduling rules in this set. A lower position is reported
+    /// first.
     var rank: Int { Self.reportingOrder.firstIndex { contains($0.broken) } ?? Self.reportingOrder.count }
 
     /// Finds out which scheduling rules prevent pods from being placed. `isPossible` tests whether the pods can be
@@ -128,8 +128,8 @@ struct UnschedulableDiagnosis {
         )
     }
 
-    /// Names the Pending pods for which the scheduler reserves the capacity that `pod` needs. The scheduler reserves
-    /// capacity for a Pending pod that has a `nominatedNodeName`.
+    /// Names the Pending pods that hold a reservation on the capacity that `pod` needs. The scheduler reserves capacity
+    /// for every Pending pod with a `nominatedNodeName`.
     private func reservationText(of lack: ResourceShortfall, from pod: Int) -> LocalizableMessage {
         guard indexed.reservedAmount(of: lack.resource, on: lack.node, from: pod) > 0 else { return "" }
         let nominatedPods = indexed.initial.nominatedPods[lack.node, default: []].map(indexed.pod)

@@ -56,9 +56,9 @@ struct VolumePinningDiagnosis {
         )
     }
 
-    /// The advice for a pod with a local volume. If the node is removed permanently, the volume is lost. Other pods of
-    /// the workload may have the same data on their own volumes. The advice is then to let a new pod copy the data from
-    /// those pods.
+    /// The advice for a pod with a local volume. If the node is removed permanently, the volume is lost. But other pods
+    /// of the workload may have a copy of the data. In that case, the advice is to let a new pod copy the data from
+    /// them.
     private static func localVolumeFix(
         _ claim: ClaimID,
         _ indexed: IndexedCluster,

@@ -27,7 +27,8 @@ package struct RebalanceSummary: Hashable, Sendable, Codable {
         return "\(pods.counted("pod")) moved to emptier nodes (requested CPU or memory: \(changeText))"
     }
 
-    /// For example `fullest node from 92% to 71%, emptiest node from 4% to 48%`.
+    /// Describes how rebalancing changes the utilization of the nodes. For example `fullest node from 92% to 71%,
+    /// emptiest node from 4% to 48%`.
     package var changeText: String {
         "fullest node from \(before.highest)% to \(after.highest)%, emptiest node from \(before.lowest)% to \(after.lowest)%"
     }

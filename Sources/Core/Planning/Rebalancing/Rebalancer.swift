@@ -8,8 +8,8 @@ package import ClusterModel
 package struct Rebalancer: IteratorProtocol {
     /// The maximum number of moves in one run.
     package static let maxMoves = 50
-    /// A pod is moved only if its new node is clearly emptier. After the move, the new node's utilization must be at
-    /// least this much below the old node's utilization before the move. 0.1 means 10 percentage points.
+    /// A pod is moved only if its new node is clearly emptier. Two utilizations are compared: the old node's before the
+    /// move, and the new node's after the move. This value is the minimum difference; 0.1 means 10 percentage points.
     private static let minGain = 0.1
     /// Pods are moved away only from the fullest nodes. At most this many of those nodes are considered.
     private static let maxSources = 50
@@ -58,8 +58,8 @@ package struct Rebalancer: IteratorProtocol {
         return nil
     }
 
-    /// Chooses the best pod to move away from `node`, and its new node. The best move is the one after which the fuller
-    /// of the two nodes has the lowest utilization.
+    /// Chooses the best pod to move away from `node`, and its new node. Each possible move is rated by the higher
+    /// utilization of the two nodes after the move. The lowest value wins.
     private mutating func bestMove(from node: Int) -> (pod: Int, place: Int)? {
         let limit = scheduler.utilization(node) - Self.minGain
         var best: (pod: Int, place: Int, peak: Double)?

@@ -12,8 +12,8 @@ struct ActiveWaivers: Sendable {
 
     /// Collects the policy's waivers (accepted findings) that have not expired at `moment`.
     ///
-    /// - Parameter ownCordons: The waivers for cordons that the plan's author has set and that still exist; see
-    ///   `MaintenancePolicy.ownCordons(in:)`. Other waivers with a `cordonOwner` are ignored.
+    /// - Parameter ownCordons: The waivers for existing cordons of the plan's author; see
+    ///   `MaintenancePolicy.ownCordons(in:)`. A waiver with a `cordonOwner` is used only if it is in this list.
     init(policy: MaintenancePolicy, moment: Instant, ownCordons: [Waiver] = []) {
         self.ownCordons = ownCordons.filter { moment < $0.expires }
         self.policy = policy
@@ -37,8 +37,8 @@ struct ActiveWaivers: Sendable {
 
     func waives(_ rule: Finding.Rule, _ subjects: [String]) -> Bool { waiver(rule, subjects) != nil }
 
-    /// The finding rules which report that no eviction is allowed, by a PDB or by Evenkeel's limit for workloads
-    /// without a PDB.
+    /// The rules of findings that say that no eviction is allowed. The cause is a PDB, or Evenkeel's limit for
+    /// workloads without a PDB.
     static let budgetRules: [Finding.Rule] = [.impossibleBudget, .exhaustedBudget, .unhealthyPods, .uncountedBudget]
 
     /// The finding rules which report that a pod fits on no other node.
@@ -49,8 +49,8 @@ struct ActiveWaivers: Sendable {
     /// The finding rules which report that another tool or user has cordoned a node, or is maintaining it.
     static let externalRules: [Finding.Rule] = [.externalCordon, .externalMaintenance]
 
-    /// Whether the user has accepted a finding that says that this PDB or workload allows no eviction. If so, the plan
-    /// may evict its pods anyway, one at a time.
+    /// Whether the user has overridden the disruption limit of this PDB or workload with a waiver. The plan may then
+    /// evict one pod at a time, even if the limit allows no eviction.
     func waivesLimit(of subject: String) -> Bool { Self.budgetRules.contains { waives($0, [subject]) } }
 
     /// What happens to the pod after its eviction, given the findings that the user has accepted.
@@ -84,12 +84,12 @@ extension ActiveWaivers {
         return rule.isWaivable ? [rule] : []
     }
 
-    /// The waiver that lets the plan include this node although the plan's author has already cordoned it. Nil if there
-    /// is none.
+    /// Returns the waiver that accepts the author's own cordon on this node. The plan's author may have cordoned the
+    /// node before planning. The waiver lets the plan include the node anyway. Nil if there is none.
     func ownCordon(of node: String) -> Waiver? { ownCordons.first { $0.subject == node } }
 
-    /// The waiver with which the user has accepted a blocking finding. A waiver for a related rule also matches. Nil if
-    /// there is none.
+    /// Finds the waiver that accepts a blocking finding of this rule. A waiver for a related rule also matches; see
+    /// `relatedRules(of:)`. Nil if there is none.
     func matchingWaiver(for rule: Finding.Rule, _ subjects: [String]) -> Waiver? {
         if rule == .externalCordon, let own = subjects.lazy.compactMap(ownCordon).first { return own }
         return Self.relatedRules(of: rule).lazy.compactMap { waiver($0, subjects) }.first

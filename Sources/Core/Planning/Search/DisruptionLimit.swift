@@ -3,8 +3,8 @@ import ClusterModel
 /// How many pods of a group may be down because of evictions. The limit is a PDB, or the default limit that Evenkeel
 /// applies to a workload without a PDB.
 struct DisruptionLimit {
-    /// The PDB's `NAMESPACE/NAME`. For workloads without a PDB, to which Evenkeel applies its own disruption limit: the
-    /// display name of those workloads.
+    /// The PDB's `NAMESPACE/NAME`. If the limit is for workloads without a PDB, this is the display name of those
+    /// workloads.
     var name: String
     /// The PDB. Nil if this is the limit that Evenkeel applies to a workload without a PDB.
     var budget: BudgetID?
@@ -20,8 +20,9 @@ struct DisruptionLimit {
     /// True if an unready pod may be evicted without counting against the limit.
     var allowsEvictingUnready: Bool
     var isCurrent = true
-    /// The kind of a controller that has no replica count, such as `Job`. Set only if the PDB selects a pod of that
-    /// controller, and needs the replica count to compute its status.
+    /// The kind of controller, such as `Job`, that prevents Kubernetes from computing the PDB's status. Some PDBs need
+    /// the desired number of replicas from each selected pod's controller. This kind of controller has no such number.
+    /// Nil if the PDB does not have this problem.
     var uncountableKind: String?
     /// For each workload that has a replica count: how many of its pods this disruption limit covers.
     var workloads: [WorkloadID: Int] = [:]
@@ -31,8 +32,8 @@ struct DisruptionLimit {
     /// The Kubernetes operator (a controller) that manages the PDB, and relaxes it for the pods of a cordoned node. If
     /// set, all covered pods of one node may be evicted, but only on one node at a time.
     var managingOperator: DisruptionBudget.ManagingOperator?
-    /// The Kubernetes operator that manages the PDB. Set only if this operator does not relax the PDB for a cordon
-    /// alone, but waits for a further condition.
+    /// The Kubernetes operator that manages the PDB. Set only if the operator needs more than a cordon before it
+    /// relaxes the PDB.
     var conditionalOperator: DisruptionBudget.ManagingOperator?
     /// The reason why the Kubernetes operator that manages the PDB will not allow an eviction.
     var operatorBlocker: EvictionBlockReason?
@@ -42,19 +43,19 @@ struct DisruptionLimit {
 
     /// True if several workloads share this limit, for example single-pod workloads behind one Service.
     var isShared = false
-    /// How many of the covered pods on one node may be down together. `allowed` may be smaller, because `allowed` is
-    /// lowered to keep a workload's quorum.
+    /// How many pods of this limit may be down together on one node. The property `allowed` may be smaller, because it
+    /// is also lowered to keep a workload's quorum.
     var allowedOnNode = 0
-    /// True if all covered pods on one node may stay down during that node's whole maintenance, even if their number
-    /// exceeds `allowed`.
+    /// True if all pods of this limit on one node may stay down during that node's whole maintenance. Their number may
+    /// then exceed the property `allowed`.
     var toleratesNodeOutage = false
 
-    /// The index of an unhealthy pod of a workload without a PDB. Set only if Evenkeel allows one eviction although
-    /// this pod is already down.
+    /// The index of an unhealthy pod in a workload without a PDB. Normally such a pod uses up the workload's disruption
+    /// limit. This property is set only if Evenkeel allows one eviction anyway.
     var unhealthyPod: Int?
 
-    /// The number of evictions that the limit itself allows at once. Set only if the user has overridden the limit with
-    /// a waiver (an accepted finding), which raises `allowed`.
+    /// How many evictions the limit would allow at once without a waiver. With a waiver, the user overrides the limit,
+    /// and the property `allowed` is raised. Nil if there is no such waiver.
     var allowedWithoutWaiver: Int?
     /// The name that the user gives in a waiver to override this limit: the `NAMESPACE/NAME` of the PDB or of the
     /// workload.
@@ -80,9 +81,10 @@ extension DisruptionLimit {
     /// Creates the disruption limit for a PDB, and computes how many evictions the PDB allows.
     ///
     /// - Parameters:
-    ///   - ended: The finished pods that the PDB selects and whose controllers have no replica count.
-    ///   - absent: The cluster components that are not running. The Kubernetes operator that manages the PDB may depend
-    ///     on them.
+    ///   - ended: The finished pods that the PDB selects. Lists only pods of controllers without a replica count, such
+    ///     as Jobs.
+    ///   - absent: The cluster components that are not running. If a Kubernetes operator manages the PDB, the operator
+    ///     may depend on these components.
     init(
         _ budget: DisruptionBudget,
         pods: [Int],
@@ -103,8 +105,9 @@ extension DisruptionLimit {
         unready = counts.unready
         firstUnready = counts.firstUnready
         desired = budget.rule.desiredHealthy(of: expected)
-        // Look for a controller without a replica count only if the PDB's status is missing or outdated. A current
-        // status shows that the disruption controller can count the pods.
+        // Kubernetes cannot compute this PDB's status if a selected pod's controller has no replica count. Look for
+        // such a controller only if the status is missing or outdated. A current status shows that the computation
+        // works.
         if budget.rule.usesControllerScale, budget.status?.isCurrent != true {
             uncountableKind = counts.uncountableKind ?? ended.first.flatMap { cluster.pods[$0].owner?.kind }
         }
@@ -141,8 +144,8 @@ extension DisruptionLimit {
         }
     }
 
-    /// Creates the limit that Evenkeel applies to a workload without a PDB. It acts like a `maxUnavailable` of `share`.
-    /// If several workloads share the limit, their replicas are added up.
+    /// Creates the limit that Evenkeel applies to a workload without a PDB. The parameter `share` acts like
+    /// `maxUnavailable` in a PDB. If several workloads have one common limit, their replicas are added up.
     init(_ share: CountOrPercent, of workload: WorkloadID, pods: [Int], in cluster: Cluster) {
         let counts = DisruptionLimitPodCounts(pods, in: cluster)
         name = cluster.defaultBudgetName(of: workload)
@@ -160,9 +163,11 @@ extension DisruptionLimit {
         } else {
             expected = cluster.workloads[workload]?.replicas ?? pods.count
         }
-        // This limit is only Evenkeel's default and not a real PDB, so it must not block a node forever. So in three
-        // cases, all covered pods on a node may be down during that node's maintenance:
-        // the pods are interchangeable; all pods run on that one node; several workloads share the limit.
+        // This limit is only Evenkeel's default and not a real PDB, so it must not block a node forever. All its pods
+        // on one node may therefore be down during that node's maintenance, in any of these cases:
+        // - The pods are interchangeable.
+        // - All pods of the limit run on that one node.
+        // - Several workloads share the limit.
         let home = pods.first.map { cluster.pods[$0].node }
         toleratesNodeOutage =
             isShared || workload.hasInterchangeablePods || pods.allSatisfy { cluster.pods[$0].node == home }
@@ -187,8 +192,8 @@ extension DisruptionLimit {
 }
 
 extension DisruptionBudget.ManagingOperator {
-    /// Whether the workload that this Kubernetes operator manages has a second pod to fail over to. Also true if the
-    /// operator needs none.
+    /// Whether the operator's workload has a second pod for a failover. Also true if this Kubernetes operator needs no
+    /// second pod.
     fileprivate func hasPeers(in cluster: Cluster, _ namespace: String) -> Bool {
         guard let peers else { return true }
         let all = cluster.pods.lazy.filter {
@@ -229,8 +234,9 @@ private struct DisruptionLimitPodCounts {
         if pod.phase != .pending { unready += 1 }
     }
 
-    /// Adds the desired replicas of `pod`'s workload to `desired`, unless that workload was already added. If the
-    /// workload has no replica count, adds `count` instead: the number of pods that have the same template as `pod`.
+    /// Adds the desired replicas of `pod`'s workload to the property `desired`. Each workload is added only once. If
+    /// the workload has no replica count, adds the parameter `count` instead. `count` is the number of pods with the
+    /// same template as `pod`.
     private mutating func add(_ pod: Pod, _ count: Int, in cluster: Cluster) {
         guard let owner = pod.owner else { return }
         if !owner.isCountable { uncountableKind = uncountableKind ?? owner.kind }

@@ -8,14 +8,14 @@ struct DisruptionLimitTable {
     private(set) var limits: [DisruptionLimit] = []
     /// For each disruption limit, such as a PDB: the number of evictions that it allows at once.
     private(set) var allowed: [Int] = []
-    /// The PDBs under which all pods of one node together count as one eviction. A Kubernetes operator manages such a
-    /// PDB, and lets one node be drained at a time.
+    /// The indices of the PDBs that limit drained nodes instead of pods. A Kubernetes operator manages such a PDB, and
+    /// lets one node be drained at a time. So all pods of one node together count as one eviction.
     private(set) var perNodeLimits: Set<Int> = []
     /// For each pod: the index of the disruption limit (such as a PDB) that its eviction counts against. -1 if there is
     /// none.
     private var firstLimit: [Int32]
-    /// For a pod that several PDBs select: all of those PDBs except the one in `firstLimit`. Such a pod has an entry
-    /// only if the user has accepted its eviction despite the overlapping PDBs.
+    /// The further PDBs of each pod that several PDBs select. The pod's first PDB is in `firstLimit`. A pod has an
+    /// entry only if the user has accepted its eviction despite the overlapping PDBs.
     private var extraLimits: [Int: [Int]] = [:]
     /// For each pod that several PDBs select: these PDBs. The API server refuses to evict such a pod.
     private(set) var overlappingBudgets: [Int: [Int]] = [:]
@@ -27,9 +27,9 @@ struct DisruptionLimitTable {
         var memo = SelectorMatchCache()
         let selecting = cluster.mapByTemplate { memo.selecting($0, selection.budgets) }
         var members: [[Int]] = Array(repeating: [], count: cluster.budgets.count)
-        // For each PDB, also collect the finished pods whose controller has no replica count. Kubernetes' disruption
-        // controller asks for the replica count even for finished pods. Such a pod can therefore make the PDB's status
-        // calculation fail.
+        // For each PDB, also collect the finished pods of Jobs and of other controllers without a replica count. To
+        // compute a PDB's status, Kubernetes looks up the desired replicas for every selected pod, even a finished one.
+        // For these pods, that lookup can fail.
         var ended = members
         for (pod, budgets) in selecting.enumerated() where !budgets.isEmpty {
             if !cluster.pods[pod].isFinished {

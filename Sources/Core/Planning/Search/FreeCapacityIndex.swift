@@ -8,11 +8,11 @@ struct FreeCapacityIndex {
         var count: Int
     }
 
-    /// The number of children of each tree entry. Typically about one node in twelve has room for a pod. So scanning 16
-    /// siblings is faster than descending a deeper tree.
+    /// The number of children of each tree entry. Typically about one node in twelve has room for a pod. So a scan of
+    /// 16 children usually finds a node, and is faster than searching a deeper tree.
     private static let fanOut = 16
-    /// The free amount that is stored for a node that is not in the index. It is lower than any request, so such a node
-    /// never matches.
+    /// A placeholder for the free capacity of nodes that are not in the index. It is lower than any request, so such a
+    /// node never matches.
     private static let absent = Int64.min
     /// Up to this many nodes, a linear scan is faster than the index.
     static let linearScanLimit = 128
@@ -54,8 +54,8 @@ struct FreeCapacityIndex {
             entry /= Self.fanOut
             let common = (row.start + entry) * width + column
             let before = maxFree[common]
-            // Stop updating the tree here. Another child holds the parent entry's maximum, and the new value does not
-            // exceed it. So the parent does not change.
+            // The parent entry holds the maximum of its children. Here, another child has that maximum, and the new
+            // value does not exceed it. So the parent does not change, and the update can stop.
             if new <= before, old < before { return }
             if new < before {
                 let children = entry * Self.fanOut..<min(below.count, (entry + 1) * Self.fanOut)
@@ -67,8 +67,8 @@ struct FreeCapacityIndex {
         }
     }
 
-    /// Converts one pod's requests (a row of `requests`) into the amounts that ``first(from:having:)`` searches for. A
-    /// resource that the pod does not request gets an amount that every node in the index has.
+    /// Converts one pod's requests (a row of `requests`) into a query for ``first(from:having:)``. If the pod does not
+    /// request a resource, the query asks for an amount that every indexed node has.
     func query(_ requests: ResourceAmountMatrix, _ row: Int) -> [Int64] {
         (0..<width).map { requests[row, $0] > 0 ? requests[row, $0] : Self.absent + 1 }
     }

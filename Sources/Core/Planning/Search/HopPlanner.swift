@@ -17,8 +17,8 @@ package struct HopPlanner: Sendable {
     package var detail = PlanDetailLevel.everything
     /// The findings of the playbook's checks on the nodes. See `Planner.machineFindings`.
     var machineFindings: [Finding] = []
-    /// The waivers (accepted findings) that let the plan include nodes that the plan's author has already cordoned. See
-    /// `MaintenancePolicy.ownCordons(in:)`.
+    /// The waivers for cordons of the plan's author. Normally an existing cordon blocks a node. Such a waiver lets the
+    /// plan include the node anyway. See `MaintenancePolicy.ownCordons(in:)`.
     var ownCordons: [Waiver] = []
     /// An optional function that verifies candidate plans. If set, the search calls it whenever it finds a better
     /// candidate, and keeps only candidates that pass.

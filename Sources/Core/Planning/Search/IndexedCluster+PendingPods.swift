@@ -1,8 +1,8 @@
 import ClusterModel
 
-/// Handles pods that were already Pending for lack of capacity before the drain. Such a pod is ahead in the scheduler's
-/// queue, and takes the room on a drained node as soon as the node is uncordoned. An evicted pod that needs to return
-/// to that node could then stay Pending forever.
+/// Handles pods that were already Pending before the drain, for lack of capacity. Such a pod is ahead of the evicted
+/// pods in the scheduler's queue. When a drained node is uncordoned, that pod gets the free capacity first. An evicted
+/// pod may then be unable to return to the node, and stay Pending forever.
 extension IndexedCluster {
     /// The Pending pods that the scheduler would put on the drained node before `pod`, once the node is back.
     ///

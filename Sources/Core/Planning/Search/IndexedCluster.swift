@@ -2,8 +2,8 @@ import ClusterModel
 
 /// The cluster in the form that the search needs: nodes, pods and resources are array indices.
 final class IndexedCluster: Sendable {
-    /// The cluster, with each pod changed to the replacement that its controller would create. After an eviction it is
-    /// the replacement that must fit on a node, and its requests may differ.
+    /// The cluster, with each pod changed to the replacement pod that its controller would create. After an eviction,
+    /// the replacement pod must fit on a node. Its requests may differ from those of the existing pod.
     let cluster: Cluster
     let nodeIndex: [String: Int]
     /// The resource names, in the order of the table columns.
@@ -104,8 +104,8 @@ final class IndexedCluster: Sendable {
     }
 
     /// Computes what happens to each pod after its eviction. The user may have accepted that a pod stays Pending until
-    /// its own node is back. That acceptance is ignored if the node would reject the pod. It is also ignored if the pod
-    /// serves an admission webhook that is needed to uncordon the node.
+    /// its own node is back. That acceptance is ignored in two cases. Either the node would reject the pod afterwards,
+    /// or uncordoning the node needs the pod's admission webhook.
     private static func evictionResults(
         of cluster: Cluster,
         _ waivers: ActiveWaivers,
@@ -163,16 +163,16 @@ final class IndexedCluster: Sendable {
 // MARK: Capacity that is reserved for Pending pods
 
 extension IndexedCluster {
-    /// The amount that the scheduler reserves on the node for Pending pods that have it as `nominatedNodeName`. Counts
-    /// only pods with at least the priority of `pod`.
+    /// How much of the resource the scheduler reserves on the node for Pending pods. A Pending pod has a reservation if
+    /// its `nominatedNodeName` is this node. Only pods with at least the priority of `pod` are counted.
     func reservedAmount(of resource: Int, on node: Int, from pod: Int) -> Int64 {
         guard let nominatedPods = initial.nominatedPods[node] else { return 0 }
         let rank = cluster.pods[pod].priority
         return nominatedPods.reduce(0) { $0 + (cluster.pods[$1].priority < rank ? 0 : requests[$1, resource]) }
     }
 
-    /// Whether the pod still fits on the node, without the capacity that the scheduler reserves for Pending pods with
-    /// this node as `nominatedNodeName`.
+    /// Whether the pod fits on the node without using reserved capacity. The scheduler reserves capacity for each
+    /// Pending pod whose `nominatedNodeName` is this node.
     func respectsReservations(_ pod: Int, on node: Int, in free: ResourceAmountMatrix) -> Bool {
         if initial.nominatedPods[node] == nil { return true }
         return resources.indices.allSatisfy { column in
@@ -198,13 +198,13 @@ struct InitialPodPlacement: Sendable {
     private(set) var nodeBoundPods: [[Int]]
     /// The terminating pods that take part in inter-pod rules. Indexed by node.
     private(set) var terminatingPods: [[Int]]
-    /// By node: the Pending pods that have it as their `nominatedNodeName`. Usually empty.
+    /// For each node: the Pending pods whose `nominatedNodeName` is that node. Usually empty.
     private(set) var nominatedPods: [Int: [Int]] = [:]
-    /// The pod counts for inter-pod rules, such as anti-affinity: for each rule's counter, the number of matching pods
-    /// in each topology domain. All counts are stored in one flat array; see `InterPodRules`.
+    /// The number of matching pods in each topology domain, for each inter-pod rule such as anti-affinity. All counts
+    /// are stored in one flat array; see `InterPodRules`.
     private(set) var counts: [Int32]
-    /// For each counter of an inter-pod rule (see `InterPodRules`): the number of matching pods in all topology domains
-    /// together. Counters for pod affinity also include unscheduled pods.
+    /// The number of matching pods in all topology domains together, for each inter-pod rule such as anti-affinity. For
+    /// pod affinity, unscheduled pods are included. Indexed by counter; see `InterPodRules`.
     private(set) var totals: [Int32]
 
     /// Records the current node of each pod, and adds up the requests on each node.
@@ -258,9 +258,9 @@ struct InitialPodPlacement: Sendable {
 
     /// Adds a pod to the counts of matching pods for inter-pod rules, such as affinity.
     ///
-    /// A terminating pod does not satisfy the affinity of other pods, but is still added to `totals`. The reason: the
-    /// scheduler lets a pod with affinity to its own group start alone only if no matching pod exists. A terminating
-    /// pod still exists.
+    /// A terminating pod does not satisfy the affinity of other pods, but is still added to `totals`. `totals` shows
+    /// whether any matching pod exists. The scheduler has an exception for the first pod of a group: that pod may start
+    /// although its affinity is unmet. The exception does not apply while a matching pod is still terminating.
     private mutating func count(_ pod: Int, on node: Int?, _ relations: InterPodRules, isEnding: Bool) {
         if relations.ruleSetOfPod[pod] == 0 { return }
         let kind = relations.ruleSets[Int(relations.ruleSetOfPod[pod])]

@@ -10,8 +10,8 @@ struct PlacementRuleKinds: OptionSet, Hashable {
     static let capacity = Self(rawValue: 32)
     /// The rule that PDBs let the pods move only one after another, and not all at once.
     static let rounds = Self(rawValue: 64)
-    /// The pod's node requirements, such as its node selector. The search ignores this rule only for a pod whose
-    /// requirements allow no node except its current one.
+    /// The pod's node requirements, such as its node selector. Even when the search is told to ignore this rule, it
+    /// does so only for pinned pods. A pod is pinned if its requirements allow only its current node.
     static let node = Self(rawValue: 128)
 }
 
@@ -25,17 +25,18 @@ struct InterPodRuleCheck {
     /// True if the pod may start although its affinity is unmet. The scheduler allows that if no pod matches the
     /// affinity terms yet, and the pod matches them itself.
     private let isFirst: Bool
-    /// The node from which the pod is evicted. Set only if the pods that satisfy its affinity are evicted from that
-    /// node later. Those pods are still running, so the affinity is met in that node's topology domain.
+    /// The pod's current node. Set only if the pod's affinity depends on other pods of this node, and those pods are
+    /// evicted later. They still run when this pod is placed, so the affinity is met in this node's topology domain.
     private let origin: Int?
 
     /// Prepares to check `pod` against the inter-pod rules, such as affinity, on its candidate nodes.
     ///
     /// - Parameters:
-    ///   - mayBeFirst: Whether the pod may start although no pod matches its affinity. The scheduler allows that for
-    ///     the first pod of a group whose pods have affinity to each other.
+    ///   - mayBeFirst: Whether the pod may start although no pod matches its affinity. When pods have affinity to each
+    ///     other, the scheduler allows this for the first of them.
     ///   - loose: If true, topology spread is not checked here, but only when the wave is complete.
-    ///   - origin: The pod's current node, if pods that satisfy its affinity leave that node later than this pod.
+    ///   - origin: The pod's current node. Pass it only if the pod's affinity depends on other pods of that node, and
+    ///     those pods are evicted later.
     init(
         _ pod: Int,
         _ counts: InterPodRuleCounts,

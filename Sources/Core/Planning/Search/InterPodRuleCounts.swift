@@ -3,8 +3,8 @@
 struct InterPodRuleCounts {
     private let relations: InterPodRules
     private(set) var counts: [Int32]
-    /// For each counter of an inter-pod rule: the number of matching pods in all topology domains together. Counters
-    /// for pod affinity also include unscheduled pods.
+    /// The number of matching pods in all topology domains together, for each inter-pod rule such as anti-affinity. For
+    /// pod affinity, unscheduled pods are included. Indexed by counter; see `InterPodRules`.
     private(set) var totals: [Int32]
     /// For each topology spread constraint and topology domain: the number of nodes that the constraint includes.
     /// Indexed like `counts`.
@@ -46,8 +46,8 @@ struct InterPodRuleCounts {
         add(ruleSet(of: pod).increments.filter { !relations.counters[$0].isSpread }, node, change)
     }
 
-    /// Counts a pod that is evicted last, and so is still on its cordoned node while the other pods are placed. Only
-    /// topology spread constraints that include cordoned nodes count the pod.
+    /// Adds a pod to the topology spread counts of its old node. The pod is evicted last, so it still runs on that
+    /// cordoned node while the other pods are placed. Constraints that ignore cordoned nodes do not count the pod.
     mutating func countLastEviction(_ pod: Int, on node: Int) {
         add(
             ruleSet(of: pod).increments.filter {
@@ -70,8 +70,8 @@ struct InterPodRuleCounts {
         add(relations.ruleSets[Int(relations.ruleSetOfPod[pod])].satisfies, node, change)
     }
 
-    /// Adds one pod to an affinity counter, for a topology domain in which some matching pod runs at every moment of
-    /// the wave. `index` is the position of that domain in `counts`.
+    /// Records that one topology domain always has a running pod that satisfies a pod affinity rule. To do so, adds one
+    /// pod to the rule's count for that domain. `index` is the position of the domain in `counts`.
     mutating func keepOne(of counter: Int, at index: Int) {
         totals[counter] += 1
         counts[index] += 1

@@ -1,15 +1,15 @@
-/// Affinity, anti-affinity, topology spread, host ports and shared volumes, expressed as pod counts by topology domain.
+/// Represents affinity, anti-affinity, topology spread, host ports and shared volumes as counters.
 ///
-/// Each counter holds the number of matching pods in each domain. A pod fits on a node if three conditions hold in the
-/// node's domain. Its anti-affinity counters are zero, its affinity counters are above zero, and its spread counters
-/// stay within `maxSkew`.
+/// A counter belongs to one rule, and holds the number of matching pods in each topology domain. A pod fits on a node
+/// if three conditions are true in the node's domain. The pod's anti-affinity counters are zero, its affinity counters
+/// are above zero, and its spread counters stay within `maxSkew`.
 ///
 /// Pods with equal rules share one `RuleSet`.
 struct InterPodRules: Sendable {
     struct TopologyDomainCounter: Sendable {
         var domains: Int
-        /// This counter has one pod count for each topology domain. `offset` is the position of its first count in the
-        /// flat array that all counters share.
+        /// A counter holds the number of matching pods in each topology domain. All counters store their numbers in one
+        /// flat array. `offset` is the position of this counter's first number in that array.
         var offset: Int
         /// The number of topology domains, such as zones. For each domain, this counter stores one count of matching
         /// pods.
@@ -34,26 +34,26 @@ struct InterPodRules: Sendable {
 
     /// The inter-pod rules that a group of pods share.
     struct RuleSet: Hashable, Sendable {
-        /// The counters that count a pod with this rule set. A counter holds the number of pods that match one
-        /// inter-pod rule in each topology domain.
+        /// The indices of the counters that go up by one when this pod is placed. A counter holds the number of pods
+        /// that match one inter-pod rule in each topology domain.
         var increments: [Int] = []
-        /// The indices of the pod affinity counters that count this pod. The pod matches the affinity terms behind
-        /// these counters, and so satisfies the affinity of other pods.
+        /// The indices of the pod affinity rules that this pod satisfies for other pods. Each index refers to the
+        /// rule's counter of matching pods.
         var satisfies: [Int] = []
-        /// The indices of the counters for pods that this pod must avoid, for example because of anti-affinity. Each
-        /// must be zero in the topology domain of the pod's node.
+        /// The rules, such as anti-affinity, that keep this pod away from other pods. Each entry is the index of a
+        /// counter of those other pods. The count must be zero in the topology domain of the pod's node.
         var avoids: [Int] = []
-        /// The indices of the counters for pods whose host ports conflict with this pod's. Each must be zero on the
-        /// pod's node.
+        /// The host port conflicts of this pod. Each entry is the index of a counter of pods that use a conflicting
+        /// port. The count must be zero on the pod's node.
         var ports: [Int] = []
-        /// The indices of the counters for pods that this pod needs because of its pod affinity. Each must be above
-        /// zero in the topology domain of the pod's node.
+        /// The pod affinity rules of this pod. Each entry is the index of a counter of matching pods. The count must be
+        /// above zero in the topology domain of the pod's node.
         var needs: [Int] = []
         /// True if the pod matches all of its own affinity terms.
         var matchesOwnAffinity = false
         var spreads: [SpreadRule] = []
-        /// The indices of the counters for `ReadWriteOnce` volumes that the pod shares with other pods. All pods that
-        /// use such a volume must be on one node.
+        /// The `ReadWriteOnce` volumes that the pod shares with other pods. Each entry is the index of a counter of the
+        /// volume's pods. All those pods must be on one node.
         var sharedVolumes: [Int] = []
 
         /// True if the pod has pod affinity, topology spread or a shared volume. These rules depend on where the other
@@ -97,8 +97,8 @@ struct InterPodRules: Sendable {
     /// True if no pod has inter-pod rules.
     var isEmpty: Bool { ruleSets.count == 1 }
 
-    /// The position, in the flat array of pod counts, of this counter's value for the node's topology domain. -1 if the
-    /// counter ignores the node.
+    /// Returns an index into the flat array of pod counts. The entry at that index is this counter's number of matching
+    /// pods in the node's topology domain. -1 if the counter ignores the node.
     func countIndex(_ counter: Int, _ node: Int) -> Int {
         let entry = counters[counter]
         let domain = Int(domainOf[entry.domains * nodes + node])

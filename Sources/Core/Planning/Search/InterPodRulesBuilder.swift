@@ -16,8 +16,8 @@ struct InterPodRulesBuilder {
     private var setNumbers: [SchedulingRequirements: Int] = [:]
     private var width = 0
 
-    /// The index of the topology in which each node is a topology domain of its own. Rules that apply to a single node,
-    /// such as host ports, use this topology.
+    /// The index of a special topology that treats each node as a separate topology domain. Per-node rules, such as
+    /// host ports, use this topology.
     private static let byNode = 0
 
     private init(_ cluster: Cluster) {
@@ -152,8 +152,8 @@ struct InterPodRulesBuilder {
         }
     }
 
-    /// Adds the counters for required pod anti-affinity. The rule is symmetric: a pod that has the term and a pod that
-    /// the term selects must avoid each other.
+    /// Adds the counters of matching pods for required pod anti-affinity. The rule is symmetric. If pod A has
+    /// anti-affinity to pod B, then B must avoid A too.
     private mutating func addAntiAffinity(_ index: PodSelectorIndex) {
         for (term, owners) in podsByTerm(\.podAntiAffinity) {
             let selected = selected(by: term, index)
@@ -287,8 +287,8 @@ extension InterPodRulesBuilder {
         }
     }
 
-    /// Adds counters for inline disk volumes that a pod cannot share with other pods on its node while it writes to
-    /// them. Each such disk gets two counters: one for all pods that use it, and one for the pods that write to it.
+    /// Adds counters of the pods that use each inline disk volume. While one pod writes to such a disk, no other pod on
+    /// the same node may use it. So each disk gets two counters: one for all its pods, and one for the writing pods.
     private mutating func addDisks() {
         var users: [String: [Int]] = [:]
         for index in cluster.podIndices(whereTemplate: { !$0.exclusiveDisks.isEmpty })
@@ -318,9 +318,9 @@ extension InterPodRulesBuilder {
             }
         }
         for (_, all) in users.sorted(by: { $0.key < $1.key }) where all.count > 1 {
-            // Find the nodes of the pods that share the volume, but ignore terminating pods. The volume stays attached
-            // to a terminating pod's node until that pod is gone. This delays the other pods equally on every node, so
-            // it does not restrict their placement.
+            // Find the nodes of the pods that share the volume, but ignore terminating pods. A terminating pod keeps
+            // the volume attached only until the pod is gone. The other pods must wait for that on any node, so it does
+            // not matter where they are placed.
             let homes = Set(all.map { cluster.pods[$0] }.filter { !$0.terminating }.compactMap(\.node))
             let pods = all.filter { !cluster.pods[$0].terminating || cluster.pods[$0].node.map(homes.contains) == true }
             if pods.count < 2 { continue }

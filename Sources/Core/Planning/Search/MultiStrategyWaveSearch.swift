@@ -52,8 +52,8 @@ struct MultiStrategyWaveSearch {
         return improvement.best
     }
 
-    /// Finds the best candidate plan, before `WaveMerger` combines waves. In this plan, nodes share a wave only if that
-    /// adds no round of evictions beyond what the slowest node needs alone.
+    /// Finds the best candidate plan, before `WaveMerger` combines waves. In this plan, sharing a wave must not slow
+    /// down the evictions. So a wave has no more eviction rounds than its slowest node would need alone.
     private func searchUnmerged(from start: WaveSearchState) -> (draft: PlanDraft, end: WaveSearchState) {
         var start = start
         var found = search(from: start)
@@ -67,8 +67,8 @@ struct MultiStrategyWaveSearch {
         return found.draft.unplanned.isEmpty || start.phase.count > 8 ? found : withAnyPodWaiting(found, from: start)
     }
 
-    /// Searches again, and lets almost any evicted pod stay Pending until its own node is back. Tiny clusters may have
-    /// no other solution.
+    /// Searches again, and lets almost any evicted pod stay Pending until its own node is back. In a tiny cluster, this
+    /// may be the only way to drain a node.
     private func withAnyPodWaiting(
         _ found: (draft: PlanDraft, end: WaveSearchState),
         from start: WaveSearchState
@@ -84,14 +84,14 @@ struct MultiStrategyWaveSearch {
         return wider.draft.unplanned.count < found.draft.unplanned.count ? wider : found
     }
 
-    /// The maximum number of times that a failed search is repeated. Each repeat lets more pods stay Pending until
-    /// their own node is back. One repeat is not enough, because the workers are tried only after the control-plane
-    /// nodes have been planned.
+    /// The maximum number of retries of a failed search. Each retry lets more pods stay Pending until their own node is
+    /// back. One retry is not enough. The search reaches the workers only after the control-plane nodes are planned, so
+    /// it finds their problems later.
     private static let maxWaitingRetries = 4
 
-    /// Runs the search strategies, and returns the best candidate plan with the simulated cluster after it.
+    /// Runs the search strategies. Returns the best candidate plan, and the simulated cluster after its last wave.
     ///
-    /// - Parameter known: The result of an earlier search, in which fewer pods were allowed to stay Pending until their
+    /// - Parameter known: The result of an earlier search. That search allowed fewer pods to stay Pending until their
     ///   node is back. In a large cluster, only the strategy of that result is tried again.
     private func search(
         from start: WaveSearchState,
@@ -128,9 +128,9 @@ struct MultiStrategyWaveSearch {
     }
 
     private static let largeClusterPods = 1_000
-    /// Limits the search time in a large cluster. No further strategy starts once the attempts to add a node to a wave
-    /// exceed this number for each node. Without this limit, every strategy would retry the nodes that cannot be
-    /// drained.
+    /// Limits the search time in a large cluster. The search counts its attempts to add a node to a wave. Once the
+    /// count exceeds this value times the number of nodes, no further strategy starts. Without this limit, every
+    /// strategy would retry the nodes that cannot be drained.
     private static let triesPerNode = 20
 
     private func searchedExhaustively(

@@ -1,5 +1,5 @@
-/// Decides in which order the search tries to add nodes to waves. A node goes early if its pods belong to a PDB under
-/// which many evictions are still to be done.
+/// Decides in which order the search tries to add nodes to waves. Some PDBs still need many rounds of evictions. Nodes
+/// with pods under those PDBs go first.
 struct NodeDrainRanking {
     /// For each disruption limit, such as a PDB: how many rounds of evictions its pods still need. For example, 6
     /// remaining evictions with 2 allowed at once need 3 rounds.
@@ -33,8 +33,8 @@ struct NodeDrainRanking {
         return late.isEmpty ? order : order.filter { !late.contains($0) } + order.filter(late.contains)
     }
 
-    /// How urgent it is to drain the node. For each disruption limit (such as a PDB) of the node's pods, takes the
-    /// rounds of evictions that are still needed, and returns the highest number.
+    /// How urgent it is to drain the node. Each disruption limit, such as a PDB, still needs some number of eviction
+    /// rounds. The result is the highest such number among the limits of the node's pods.
     func pressure(of node: Int, in state: WaveSearchState) -> Double {
         state.limitUsage[node].reduce(0) { max($0, pressure[$1.limit]) }
     }

@@ -44,15 +44,14 @@ struct PlanDraft {
     /// a later wave still drains a worker without a primary.
     var earlyPrimaries: Int { waves.earlyPrimaries }
 
-    /// The number of canary waves (small first waves) beyond the first one. Each adds the full observation time to the
-    /// run.
+    /// The number of canary waves minus one, and at least zero. A canary wave is a small early wave that is observed
+    /// afterwards. Each extra one adds the full observation time to the run.
     private var extraCanaries: Int { max(0, waves.count(where: \.isCanary) - 1) }
 
     /// The cost of the candidate plan; lower is better. The values are compared in this order: unplanned nodes, pods
     /// that stay Pending, waves, database primaries drained too early, rounds of evictions, evictions.
     ///
-    /// The value for waves includes a penalty of two for each round of evictions that is needed only because pods move
-    /// twice.
+    /// Pods that move twice can cause extra rounds of evictions. Each extra round counts as two more waves.
     var cost: (Int, Int, Int, Int, Int, Int) {
         (
             unplanned.count, waitingPodCount, waves.count + 2 * extraRounds + extraCanaries, earlyPrimaries, rounds,

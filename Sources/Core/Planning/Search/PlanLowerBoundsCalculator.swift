@@ -32,9 +32,9 @@ struct PlanLowerBoundsCalculator {
 
     /// The minimum number of evictions. Every pod moves at least once.
     ///
-    /// If the plan drains every schedulable node, the first evicted pods can only go to nodes that are drained later.
-    /// So two groups of pods must move twice. The first group is the pods of the first control-plane node. The second
-    /// group is the pods of the first worker wave, except those that can run on a control-plane node.
+    /// If the plan drains every schedulable node, some pods must move twice. The first evicted pods can only go to
+    /// nodes that are drained later. This affects the pods of the first control-plane node. It also affects the pods of
+    /// the first worker wave, unless they can run on a control-plane node.
     ///
     /// - Parameter firstWorkers: The minimum number of workers in the first worker wave.
     private static func evictions(
@@ -104,11 +104,11 @@ struct PlanLowerBoundsCalculator {
         return counts.reduce(0) { max($0, ledger.limits[$1.key].rounds(for: $1.value) ?? 0) }
     }
 
-    /// A lower bound for the total rounds of evictions in a plan. Adds up the rounds that each node needs alone, and
+    /// A lower bound for the total rounds of evictions in a plan. Adds up the rounds that each node needs alone. Then
     /// divides the sum by the maximum number of nodes in a wave.
     ///
-    /// This is a valid bound: a wave needs as many rounds as its slowest node, which is at least the average of its
-    /// nodes.
+    /// No plan can need fewer rounds. A wave needs as many rounds as its slowest node, and so at least the average of
+    /// its nodes.
     private static func nodeRounds(
         _ indexed: IndexedCluster,
         _ ledger: DisruptionLimitTable,
@@ -122,8 +122,8 @@ struct PlanLowerBoundsCalculator {
         return (sum + task.limits.maxOut - 1) / task.limits.maxOut
     }
 
-    /// The minimum number of waves that the cluster's capacity requires. One wave can take only as much node capacity
-    /// out of service as the whole cluster has free.
+    /// The minimum number of waves, given the cluster's free capacity. The total capacity of a wave's nodes must not
+    /// exceed the free capacity of the whole cluster.
     ///
     /// Considers only nodes that are schedulable or in the plan. Ignores a resource that is overcommitted on any of
     /// those nodes.

@@ -15,8 +15,8 @@ struct SchedulerNodeFilters: Sendable {
     let rules: [Int32]
     /// For each set of node requirements: the schedulable nodes that satisfy it, in ascending order.
     let nodes: [[Int]]
-    /// For each set of node requirements: a node that the scheduler would accept, but that cannot run the images of
-    /// those pods.
+    /// For each set of node requirements: a node where pods with these requirements would be scheduled but could not
+    /// start. The node passes the scheduler's filters, but cannot run the pods' images.
     private let misschedulingNodes: [Int32: Int]
     private let distinct: [PodRequirementsKey]
     /// Whether a node satisfies a set of node requirements. Indexed by set and node.

@@ -53,11 +53,10 @@ struct SchedulerResourceModel {
     /// A value that means "no limit", but is small enough to be summed without overflow.
     private static let unlimited: Int64 = 1 << 40
 
-    /// Adds each pod's volumes to its requests. Each volume of one of these CSI drivers requests one unit of the node's
-    /// attach limit.
+    /// Adds each pod's volumes to its resource requests. A volume requests one unit of its CSI driver's attach limit.
+    /// Only volumes of the given drivers are added.
     ///
-    /// - Parameter isOnce: Returns true for a volume that is counted only once, even if several pods on the node use
-    ///   it.
+    /// - Parameter isOnce: Returns true if a volume must be counted only once, even if several pods on the node use it.
     private static func adding(
         _ drivers: Set<String>,
         of cluster: Cluster,
@@ -91,7 +90,7 @@ extension Cluster {
     }
 }
 
-/// A volume on a node. A PVC that is not yet bound is treated as a separate volume.
+/// Identifies one volume on one node. Each unbound PVC is treated as a volume of its own.
 private struct VolumeOnNode: Hashable {
     var volume: String
     var node: String?

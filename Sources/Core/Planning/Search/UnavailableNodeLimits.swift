@@ -4,9 +4,9 @@ import ClusterModel
 struct UnavailableNodeLimits: Sendable {
     var maxOut: Int
     var oneZoneAtATime: Bool
-    /// The groups of nodes that each have a limit on how many nodes may be out of service at once. Zones come first,
-    /// then node pools. The last groups are for services that a drain does not evict, such as a DaemonSet: each has the
-    /// nodes that run one service.
+    /// Groups of nodes. Each group has a limit on how many of its nodes may be out of service at once. Zones come
+    /// first, then node pools. Last comes one group for each service that a drain does not evict, such as a DaemonSet.
+    /// That group has the nodes that run the service.
     private(set) var groups: [(nodes: [Int], limit: Int)] = []
     /// For each node: the indices of the entries in `groups` (such as a zone or a pool) that contain the node.
     private(set) var groupsOf: [[Int]]
@@ -62,11 +62,11 @@ struct WaveSearchInput: Sendable {
     var controlPlane: [Int] { servers + etcdNodes }
     var nodes: [Int] { controlPlane + workers }
 
-    /// The maximum size of the next worker wave, and whether it is a canary (a small wave that is observed before the
-    /// others).
+    /// Returns the maximum size of the next worker wave, and whether it is a canary wave. A canary wave is a small wave
+    /// that is observed before the others start.
     ///
-    /// PDBs or capacity may keep a canary wave smaller than the policy asks. The next wave is then a canary too, with
-    /// the remaining number of nodes.
+    /// PDBs or missing capacity may make a canary wave smaller than the policy asks. The next wave is then a canary
+    /// wave too, with the missing number of nodes.
     func nextWave(after waves: [DraftWave]) -> (most: Int, isCanary: Bool) {
         guard let canary else { return (limits.maxOut, false) }
         let watched = waves.reduce(0) { $0 + ($1.isCanary ? $1.nodes.count : 0) }

@@ -31,11 +31,11 @@ struct WaveMerger {
         return found.min { $0.draft.cost < $1.draft.cost }
     }
 
-    /// Merges worker waves where possible, and returns the shorter candidate plan. Nil if merging saves no wave or
-    /// costs too much.
+    /// Merges worker waves where possible, and returns the shorter candidate plan. Nil if merging saves no wave, or
+    /// adds too many evictions or eviction rounds.
     ///
-    /// - Parameter asDrafted: If true, the waves before the first merge keep their original pod moves. Later waves then
-    ///   start from the pod placement for which they were planned.
+    /// - Parameter asDrafted: If true, the waves before the first merge keep their original pod moves. The following
+    ///   waves then find the pods on the same nodes as in the original plan.
     private func merged(asDrafted: Bool) -> (draft: PlanDraft, end: WaveSearchState)? {
         var result = draft
         result.waves = draft.waves.filter(\.isControlPlane)
@@ -58,11 +58,11 @@ struct WaveMerger {
         return (result, state)
     }
 
-    /// Builds the next merged wave from `parts`, the original waves that are left. Takes the first wave whose pods fit,
-    /// and adds all later waves that can join it. Nil if the pods of no wave fit.
+    /// Builds the next merged wave. `parts` lists the original waves that are not yet used. Takes the first of them
+    /// whose pods fit, and adds all later waves that can join it. Nil if no wave has room for its pods.
     ///
-    /// - Parameter isAsDrafted: True if all pods are still where the original plan has them before the first wave of
-    ///   `parts`. That wave's pod moves can then be reused.
+    /// - Parameter isAsDrafted: True if no pod has moved differently from the original plan so far. The pod moves of
+    ///   the first wave in `parts` can then be reused.
     private func nextWave(
         _ parts: inout [DraftWave],
         _ state: inout WaveSearchState,
@@ -91,8 +91,8 @@ struct WaveMerger {
         return best.wave
     }
 
-    /// Whether more pods must move twice if the wave `part` is merged into the wave `others`. The alternative is to
-    /// drain `part` separately, after `others`.
+    /// Whether merging two waves makes more pods move twice than draining the waves separately. The parameter `part` is
+    /// the wave to add. Without the merge, it is drained after the wave in the parameter `others`.
     private func costsMoves(
         _ wave: DraftWave,
         _ end: WaveSearchState,

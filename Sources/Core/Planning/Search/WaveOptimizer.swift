@@ -113,8 +113,7 @@ struct WaveOptimizer {
         }
     }
 
-    /// The probability with which simulated annealing accepts a worse result. The value approximates e to the power of
-    /// -x.
+    /// The probability that simulated annealing accepts a worse result. The value approximates e to the power of -x.
     private static func acceptanceProbability(of x: Double) -> Double {
         let half = 1 + x / 16
         let square = half * half * half * half
@@ -144,9 +143,9 @@ struct WaveOptimizer {
         return draft
     }
 
-    /// Simulates the waves of an assignment, starting at the wave with index `first`.
+    /// Simulates the waves of an assignment of workers to waves. Starts at the wave with index `first`.
     ///
-    /// - Parameter current: An earlier result, whose waves before `first` are reused.
+    /// - Parameter current: The result of an earlier simulation. The waves before index `first` are copied from it.
     mutating func simulate(
         _ assignment: NodeToWaveAssignment,
         from first: Int,

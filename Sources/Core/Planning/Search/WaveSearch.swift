@@ -186,10 +186,10 @@ struct WaveSearch {
         }
     }
 
-    /// Fills the wave with nodes whose pods must move only once, because their target nodes need no further drain.
+    /// Fills the wave with nodes whose pods move only once. The target nodes of those pods need no further drain.
     ///
-    /// Also adds urgent nodes, even if their pods must move twice. A node is urgent if one of its PDBs still needs at
-    /// least one round of evictions in every remaining wave.
+    /// Also adds urgent nodes, even if their pods must move twice. A node is urgent if one of its PDBs still needs as
+    /// many eviction rounds as there are waves left, or more.
     private mutating func fillWithSingleMoves(from candidates: [Int], upTo maxNodes: Int) {
         let wavesLeft = (pending.count + task.limits.maxOut - 1) / task.limits.maxOut
         var failures = 0

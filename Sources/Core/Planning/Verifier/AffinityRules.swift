@@ -80,8 +80,9 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// The topology domains that have a matching pod at every moment, although all matching pods move. The pods move
-    /// within the domain, and their PDB keeps at least one of them running.
+    /// Finds topology domains that never lose all the pods that satisfy an affinity term, although these pods move. In
+    /// such a domain, the pods move only between the domain's own nodes. Their PDB also keeps at least one of them
+    /// running at every moment.
     private func keptDomains(
         by matchingPods: Set<Int>,
         _ matches: PodAffinityMatchCounts,
@@ -98,10 +99,11 @@ extension PlanVerifier.WaveReplay {
         return moving.flatMap { limit, termDomains in termDomains.filter { $0.value > allowed[limit] }.keys }
     }
 
-    /// Counts the pods that satisfy an affinity before any moved pod has started.
+    /// Counts the pods that satisfy a required pod affinity at the start of the wave's moves.
     ///
-    /// A pod that is leaving its node satisfies no affinity, but is still recorded. The scheduler lets a pod with
-    /// affinity to its own group start alone only if no matching pod exists. A leaving pod still exists.
+    /// A pod that is leaving its node satisfies no affinity, but is recorded because it still exists. While a matching
+    /// pod exists, the scheduler does not apply its exception for the first pod of a group. That exception lets a pod
+    /// start if it matches its own affinity terms.
     private func countExisting(
         _ matchingPods: Set<Int>,
         in matches: inout PodAffinityMatchCounts,

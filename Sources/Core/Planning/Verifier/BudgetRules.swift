@@ -1,7 +1,7 @@
 extension PlanVerifier.WaveReplay {
-    /// Checks that the plan gives the wave enough rounds of evictions. In one round, each disruption limit (such as a
-    /// PDB) allows a fixed number of evictions. The rounds must be enough for the wave's evictions under each limit,
-    /// and also for the drain of each single node.
+    /// Checks that the plan gives the wave enough rounds of evictions. A round is one batch of parallel evictions. Each
+    /// disruption limit, such as a PDB, allows a fixed number of evictions per round. For example, 6 pods under
+    /// `maxUnavailable: 2` need 3 rounds. The check covers the whole wave, and also each single node.
     func budgetViolations(_ evicted: [[Int]], wave: Wave) -> [PlanViolation] {
         let perNode = evicted.map(countedEvictions)
         let needed = neededRounds(perNode)
@@ -57,14 +57,14 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// The number of eviction rounds that the slowest node needs. Disruption limits that allow no eviction are skipped
-    /// here, and reported separately.
+    /// The number of rounds of evictions (batches of parallel evictions) that the slowest node's drain needs. Ignores
+    /// disruption limits that allow no eviction; they are reported separately.
     private func neededRounds(_ perNode: [[Int: Int]]) -> Int {
         perNode.joined().reduce(1) { needed, count in max(needed, minRounds(for: count.value, count.key) ?? 1) }
     }
 
-    /// The minimum number of eviction rounds for this many evictions under one disruption limit. Nil if the limit
-    /// allows no eviction.
+    /// How many rounds (batches of parallel evictions) are needed for `evictions` under one disruption limit, such as a
+    /// PDB. Nil if the limit allows no eviction.
     private func minRounds(for evictions: Int, _ limit: Int) -> Int? {
         allowed[limit] > 0 ? (evictions + allowed[limit] - 1) / allowed[limit] : nil
     }

@@ -55,8 +55,8 @@ extension PlanVerifier.WaveReplay {
         return inServiceCount(in: servers, without: leaving) == 0 ? .noServer(besides: node(last).name) : nil
     }
 
-    /// How many of `nodes` stay in service while the `leaving` nodes are down. A node that is missing from the snapshot
-    /// is counted if its control-plane pod is healthy.
+    /// Counts the healthy control-plane members in `nodes` that stay in service while the `leaving` nodes are down. If
+    /// a member's node is missing from the snapshot, only the health of the member's pod decides.
     private func inServiceCount(in nodes: [String: ControlPlane.ComponentHealth], without leaving: [Int]) -> Int {
         nodes.count { name, health in
             guard health == .healthy else { return false }
@@ -76,8 +76,8 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Checks the drain order on the live cluster. The node that runs the current leader of the controller manager or
-    /// scheduler must be drained after the other API server nodes. `remaining` names the nodes of later waves.
+    /// Checks the drain order of the API server nodes on the live cluster. One of these nodes runs the leader of the
+    /// controller manager or scheduler. That node must be drained last. `remaining` names the nodes of later waves.
     func leaderViolations(_ wave: Wave, remaining: Set<String>) -> [PlanViolation] {
         guard let leader = verifier.leader(of: wave) else { return [] }
         let waiting = remaining.subtracting(wave.nodes).sorted().first { name in

@@ -10,8 +10,8 @@ extension PlanVerifier {
         /// PDB.
         struct BudgetAllowance: Sendable {
             var name: String
-            /// The `NAMESPACE/NAME` of the PDB or workload. The user gives this name in a waiver (an accepted finding)
-            /// to override this disruption limit.
+            /// The `NAMESPACE/NAME` of the PDB or workload. To override this disruption limit, the user writes this
+            /// name in a waiver. A waiver accepts a finding that would block a drain.
             var subject: String
             var allowed: Int
             var isDefault: Bool
@@ -19,12 +19,13 @@ extension PlanVerifier {
             var allowsEvictingUnready: Bool
             /// True if the limit allows no eviction even when all pods are healthy.
             var isImpossible = false
-            /// True if a Kubernetes operator manages the PDB, and lets all pods of one node at a time be evicted.
+            /// True if the PDB lets all its pods on one node be evicted, but only one node at a time. Applies to some
+            /// PDBs that a Kubernetes operator manages.
             var isPerNode = false
-            /// How many of the pods that this disruption limit covers may be down together on one node.
+            /// How many pods on a single node this disruption limit allows to be down together.
             var allowedOnNode = 0
-            /// True if all pods on one node that this disruption limit covers may stay down during that node's whole
-            /// maintenance.
+            /// True if this disruption limit tolerates the outage of a whole node. The limit's pods on that node may
+            /// then all stay down until the node's maintenance ends.
             var toleratesNodeOutage = false
         }
 
@@ -97,9 +98,9 @@ extension PlanVerifier {
             evictions = Array(repeating: .free, count: pods)
         }
 
-        /// Counts the pods of the workloads without a PDB, to which Evenkeel applies its own disruption limit. The
-        /// result is sorted by workload. Workloads that share one limit have a single entry, under the first of those
-        /// workloads.
+        /// Counts the pods of each workload that has no PDB. Evenkeel applies its own default disruption limit to such
+        /// workloads. The result is sorted by workload. Several workloads can share one limit; they then have a single
+        /// entry, under the first workload.
         private static func defaultBudgetCounts(
             _ ids: Set<WorkloadID>,
             in cluster: Cluster
@@ -122,8 +123,8 @@ extension PlanVerifier {
 
         /// Decides which disruption limits, such as PDBs, the eviction of a pod counts against.
         ///
-        /// - Parameter own: The index of the limit that Evenkeel applies to the pod's workload if no PDB selects the
-        ///   pod.
+        /// - Parameter own: The index of Evenkeel's default limit for the pod's workload. It is used only if no PDB
+        ///   selects the pod.
         private func cost(
             isReady: Bool,
             _ budgets: [Int],
@@ -177,9 +178,10 @@ private struct PodCountsPerDisruptionLimit {
     /// True if the expected number of pods cannot be computed, because the controller of some pod may have no replica
     /// count.
     var isUncountable = false
-    /// True if a pod has a single-node volume, which prevents a live migration.
+    /// True if a pod has a volume that only one node can mount. Such a volume prevents the live migration of a virtual
+    /// machine that runs in the pod.
     var hasVolumeForOneNode = false
-    /// The node that has all the pods. Nil if they are on several nodes.
+    /// The node on which all counted pods run. Nil if they run on several nodes.
     private var onlyNode: String?
     private var known: Set<WorkloadID> = []
     /// The first pod that was counted. It serves as an example of the pods that the disruption limit covers.
@@ -273,9 +275,9 @@ extension PlanVerifier.DisruptionsAllowed.BudgetAllowance {
         subject = "\(PodID(namespace: workload.namespace, name: workload.name))"
         let maxUnavailable = budget.roundedUp(of: expected)
         let isShared = groups == nil && cluster.serviceGroups[workload] != nil
-        // This disruption limit is Evenkeel's default for workloads without a PDB, so it must not block a node forever.
-        // For example, if all pods of the workload run on one node, they may all be down during that node's
-        // maintenance.
+        // This is Evenkeel's default disruption limit for a workload without a PDB. The user did not ask for this
+        // limit, so it must not block a drain forever. For example, all pods of the workload may run on one node. They
+        // may then all be down during that node's maintenance.
         toleratesNodeOutage = isShared || workload.hasInterchangeablePods || limitCounts.isOnOneNode
         // Allow one eviction although some pods are unhealthy, if three conditions hold. All replicas must exist. At
         // least half of them must be healthy. At least two must be healthy, so that one keeps serving.

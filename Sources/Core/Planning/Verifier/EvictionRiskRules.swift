@@ -1,7 +1,7 @@
 import ClusterModel
 
 extension PlanVerifier.WaveReplay {
-    /// Reports the pod's eviction risks that make it uncertain whether its replacement will run, such as a scheduling
+    /// Reports the risks that could keep the pod's replacement from running after the eviction, such as a scheduling
     /// gate. Leaves out risks that the user has accepted.
     func riskViolations(of index: Int) -> [PlanViolation.PodMoveViolation] {
         let pod = pod(index)

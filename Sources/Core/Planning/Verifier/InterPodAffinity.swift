@@ -7,7 +7,8 @@ struct InterPodAffinity: Sendable {
         var term: PodAffinityTerm
         var domains: TopologyDomainIndex
         fileprivate var query: Int
-        /// The unfinished pods that the term selects. `holders` lists the pods that have the term.
+        /// The unfinished pods that the anti-affinity term selects. In contrast, the property `holders` lists the pods
+        /// that have the term in their spec.
         fileprivate(set) var selected: [Int] = []
         fileprivate(set) var holders: [Int] = []
     }
@@ -18,7 +19,7 @@ struct InterPodAffinity: Sendable {
         /// The topology domains of each affinity term. Indexed by term.
         var domains: [TopologyDomainIndex]
         fileprivate var queries: [Int]
-        /// The unfinished pods that all of the terms select.
+        /// The unfinished pods that match all required affinity terms of this set.
         fileprivate(set) var selected: [Int] = []
     }
 

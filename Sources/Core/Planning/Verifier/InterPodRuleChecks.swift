@@ -21,8 +21,8 @@ extension PlanVerifier.WaveReplay {
         }
         violations += affinityViolations(moves, mayBeFirst: wave.rounds == 1).map { claim($0.arrival, $0.fault) }
         violations += spreadViolations(moves).map { claim($0.arrival, $0.fault) }
-        // Last, check the pods that stay Pending until their own node is back. They are checked in the state after all
-        // nodes of the wave have returned.
+        // Last, check the pods that stay Pending until their own node is uncordoned. For this check, assume that all
+        // nodes of the wave are back in service.
         let returns = WaveEvictions(
             arrivals: moves.waiting.sorted().compactMap { pod in nodeOfPod[pod].map { (pod, $0) } },
             members: [],

@@ -15,9 +15,9 @@ extension PlanVerifier {
 }
 
 extension PlanVerifier.WaveReplay {
-    /// Checks that the wave does not take too many nodes out of service at once. There is a limit for the whole
-    /// cluster, for each zone and for each pool. There is also a limit for each service that a drain does not evict,
-    /// such as a DaemonSet.
+    /// Checks that the wave does not take too many nodes out of service at once. The policy sets limits for the whole
+    /// cluster, for each zone and for each node pool. Some services, such as DaemonSets, are not evicted and go down
+    /// with their node. Each of these services has a limit too.
     func limitViolations(_ wave: Wave) -> [PlanViolation] {
         var violations: [PlanViolation.WaveViolation] = []
         if wave.nodes.isEmpty { violations.append(.empty) }

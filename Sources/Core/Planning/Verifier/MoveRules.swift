@@ -1,7 +1,8 @@
 import ClusterModel
 
 extension PlanVerifier.WaveReplay {
-    /// Finds evictions that are forbidden wherever the pod would move, for example by a do-not-evict annotation.
+    /// Finds pods that must not be evicted at all, for example because of a do-not-evict annotation. The pods' target
+    /// nodes do not matter for this check.
     func evictionViolations(_ evicted: [[Int]], wave: Int) -> [PlanViolation] {
         evicted.joined().flatMap { index -> [PlanViolation] in
             var problems: [PlanViolation.PodMoveViolation] = []

@@ -20,19 +20,19 @@ extension PlanVerifier {
         }
     }
 
-    /// The index of the first wave with a worker. That wave must be the canary: a small wave that is observed before
-    /// the others. Nil if the policy has no canary.
+    /// The index of the first wave that has a worker node. That wave must be a canary wave: a small wave that tests the
+    /// playbook first. Nil if the policy asks for no canary wave.
     private func canaryIndex(_ waves: [Wave]) -> Int? {
         policy.canary == nil ? nil : waves.firstIndex { !$0.nodes.allSatisfy(controlPlane.contains) }
     }
 
-    /// Checks a wave's size and its `isCanary` flag. A canary is a small wave that is observed before the others, and
-    /// the first worker wave must be one.
+    /// Checks a wave's size and its `isCanary` flag. A canary wave is a small wave that tests the playbook first. The
+    /// first wave with worker nodes must be a canary wave.
     ///
-    /// Later waves may also be canaries, until the policy's number of canary nodes is reached. That is optional,
-    /// because plans from older Evenkeel releases have only one canary wave.
+    /// The policy sets the number of canary nodes. Later waves may also be canary waves, until that number is reached.
+    /// They do not have to be, because plans from older Evenkeel releases have only one canary wave.
     ///
-    /// - Parameter workers: The number of workers in earlier waves.
+    /// - Parameter workers: The number of worker nodes in earlier waves.
     private func canaryViolations(_ wave: Wave, isFirst: Bool, after workers: Int) -> [PlanViolation.WaveViolation] {
         guard wave.isCanary else { return isFirst ? [.noCanary] : [] }
         guard let canary = policy.canary, workers < canary.nodes, !wave.nodes.allSatisfy(controlPlane.contains) else {
@@ -42,8 +42,8 @@ extension PlanVerifier {
         return count > canary.nodes ? [.canaryTooBig(count, limit: canary.nodes)] : []
     }
 
-    /// Checks the position of the node that runs the current leader of the controller manager or scheduler. That node
-    /// must be drained after the other control-plane nodes that are upgraded to the same version.
+    /// Checks the drain order of the control-plane nodes. One node runs the leader of the controller manager or
+    /// scheduler. Among the control-plane nodes with the same target version, that node must be drained last.
     private func leaderViolations(_ waves: [Wave], at index: Int) -> [PlanViolation] {
         guard let leader = leader(of: waves[index]) else { return [] }
         let later = waves[(index + 1)...].lazy.filter { $0.version == waves[index].version }

@@ -1,18 +1,18 @@
 package import ClusterModel
 
 extension PlanVerifier {
-    /// Returns the `candidates` that may start their drain now, while other nodes are still out of service. The
-    /// candidates are checked in order, and each accepted one is treated as out of service in the next checks. Checks
-    /// all rules except capacity.
+    /// Returns the nodes in `candidates` that may start their drain now, while other nodes are still out of service.
+    /// Checks all rules except capacity. The candidates are checked in order. An accepted candidate counts as out of
+    /// service in the next checks.
     ///
-    /// If a candidate shares a PDB with a draining node, the PDB must allow the evictions of both nodes at once.
+    /// A candidate may share a PDB with a draining node. The PDB must then allow the evictions of both nodes at once.
     /// Otherwise the candidate would be cordoned, but its evictions would have to wait.
     ///
     /// - Parameters:
     ///   - out: The nodes that are already out of service.
     ///   - draining: The nodes of `out` that still have pods to evict.
-    ///   - version: The version to which the candidates are upgraded. Nil means the target version.
-    ///   - moment: The current time. Waivers (accepted findings) that have expired by then are ignored.
+    ///   - version: The new version for the candidates. Nil means the plan's target version.
+    ///   - moment: The current time, used to ignore expired waivers. A waiver is a finding that the user has accepted.
     package func admissible(
         among candidates: [String],
         beside out: [String],
@@ -41,8 +41,8 @@ extension PlanVerifier {
 }
 
 extension PlanVerifier.WaveReplay {
-    /// Checks the wave's nodes against the rules that do not depend on which other nodes are drained, such as version
-    /// skew and forbidden evictions.
+    /// Checks the rules that concern each node of the wave alone, such as version skew and forbidden evictions. For
+    /// these rules, it does not matter which other nodes are drained.
     fileprivate func ownViolations(_ wave: Wave) -> [PlanViolation] {
         let evicted = evictions(of: wave)
         return nodeViolations(wave) + skewViolations(wave) + evictionViolations(evicted, wave: wave.number)

@@ -4,23 +4,24 @@ package import ClusterModel
 ///
 /// A plan without violations is valid for the given cluster. Unscheduled pods are not checked.
 package struct PlanVerifier: Sendable {
-    /// The cluster with each pod as its controller would recreate it.
+    /// A copy of the cluster in which each pod has the spec that its replacement would get.
     private(set) var cluster: Cluster
     /// The pods as they exist now. In contrast, `cluster` has the pods as their controllers would recreate them.
     let currentPods: [Pod]
     private(set) var policy: MaintenancePolicy
     let request: PlanRequest
-    /// The ID of the run whose cordons are not reported as violations. If nil, the cordons of all Evenkeel runs are
-    /// accepted.
+    /// The ID of the run that executes the plan. Cordons that this run has set are not violations. If nil, the verifier
+    /// accepts the cordons of all Evenkeel runs.
     let run: String?
-    /// The waivers (accepted findings) that let the plan include nodes that the plan's author has already cordoned. See
-    /// `MaintenancePolicy.ownCordons(in:)`.
+    /// The plan's author may have cordoned some nodes before planning. These waivers let the plan include those nodes.
+    /// A waiver is a finding that the user has accepted. See `MaintenancePolicy.ownCordons(in:)`.
     var ownCordons: [Waiver]
     let nodeIndices: [String: Int]
-    /// The node indices for each hostname label, in ascending order.
+    /// For each value of the hostname label: the indices of the nodes with that value, in ascending order.
     let hosts: [String: [Int]]
-    /// For each pod: true if it needs no target node. Such a pod stays on its node like a DaemonSet pod, is
-    /// terminating, or is recreated only on its own node.
+    /// For each pod: true if the plan need not find another node for the pod. This applies to terminating pods, and to
+    /// pods that a drain does not evict, such as DaemonSet pods. It also applies to pods that are recreated only on
+    /// their own node.
     let needsNoTarget: [Bool]
     private(set) var disruptionsAllowed: DisruptionsAllowed
     let controlPlane: ControlPlane
@@ -38,7 +39,7 @@ package struct PlanVerifier: Sendable {
     let soleNodeWebhookPods: Set<PodID>
     let riskFinder: EvictionRiskFinder
     let images: ContainerImageRequirementsFinder
-    /// The failure counts of the Jobs that would fail if one more of their pods were evicted.
+    /// The Jobs that would fail if one more of their pods were evicted, each with its count of failed pods.
     let jobFailures: [WorkloadID: JobFailureCount]
 
     package init(cluster present: Cluster, policy: MaintenancePolicy, request: PlanRequest, run: String? = nil) {
@@ -93,8 +94,8 @@ package struct PlanVerifier: Sendable {
         ownCordons = accepted
     }
 
-    /// A copy of the verifier that ignores PDBs and the default limit for workloads without a PDB. Used to check only
-    /// the capacity.
+    /// A copy of the verifier that ignores all disruption limits: PDBs, and Evenkeel's default limit for workloads
+    /// without a PDB. The copy is used to check only whether the nodes have enough capacity.
     package var withoutBudgets: PlanVerifier {
         var other = self
         other.cluster = cluster.withoutBudgets
@@ -130,16 +131,18 @@ package struct PlanVerifier: Sendable {
         return replay.perform(wave)
     }
 
-    /// Checks on the live cluster that `nodes` may be drained together now, in at most `rounds` rounds of evictions.
+    /// Checks on the live cluster that `nodes` may be drained together now. The drain may need at most `rounds` batches
+    /// of parallel evictions.
     ///
-    /// Pod names have changed since planning, so the caller passes new target nodes for the current pods. If the caller
-    /// passes nil, the rules that need target nodes are skipped.
+    /// Pod names have changed since planning. So the caller passes new target nodes for the current pods in
+    /// `placements`. If `placements` is nil, the rules that need target nodes are skipped.
     ///
     /// - Parameters:
-    ///   - version: The version for this wave. Nil means the target version.
-    ///   - remaining: The nodes of later waves. If they include an API server node, the node with the leader of the
-    ///     controller manager or scheduler must not be drained yet.
-    ///   - moment: Waivers (accepted findings) that have expired by this time are ignored. Nil ignores all waivers.
+    ///   - version: The version for this wave. Nil means the plan's target version.
+    ///   - remaining: The nodes of later waves. They are needed to check the drain order of the API server nodes. The
+    ///     node with the leader of the controller manager or scheduler must be last.
+    ///   - moment: The time used to ignore expired waivers. A waiver is a finding that the user has accepted. Nil
+    ///     ignores all waivers.
     package func liveViolations(
         of nodes: [String],
         rounds: Int,

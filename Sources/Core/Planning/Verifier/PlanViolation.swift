@@ -12,15 +12,15 @@ package enum PlanViolation: Hashable, Sendable {
     case skew(String, VersionSkewViolation, wave: Int)
     /// A pod's move is missing, wrong or forbidden.
     case move(PodID, PodMoveViolation, wave: Int)
-    /// A pod cannot run on its planned target.
+    /// A pod cannot run on the node to which the plan moves it.
     case target(PodID, to: String, DestinationNodeViolation, wave: Int)
     /// A node lacks the capacity for the pods that the wave moves to it.
     case capacity(String, ResourceAmounts.Shortage, wave: Int)
     /// The wave evicts more pods than a PDB allows, or than Evenkeel's default limit for a workload without a PDB
     /// allows.
     case budget(String, evictions: Int, allowed: Int, rounds: Int, isDefault: Bool, wave: Int)
-    /// The plan gives the wave too few rounds of evictions: one node needs more. In one round, as many pods are evicted
-    /// as the PDBs allow.
+    /// The plan gives the wave too few rounds of evictions to drain one of its nodes. A round is one batch of parallel
+    /// evictions, as large as the PDBs allow.
     case rounds(claimed: Int, needed: Int, wave: Int)
 
     package enum NodeViolation: Hashable, Sendable {
@@ -38,8 +38,8 @@ package enum PlanViolation: Hashable, Sendable {
         case noReplacement
         case replacementNotReady
         case replacementCordoned
-        /// The replacement node gets the taints of the old node. One of those taints would evict this pod from the
-        /// replacement node, without respecting PDBs.
+        /// The replacement node gets the taints of the old node. The given pod already runs on the replacement node,
+        /// and does not tolerate one of these taints. Kubernetes would evict the pod without respecting PDBs.
         case replacementTaintEvicts(PodID)
         /// The node's last wave does not upgrade it to the target version.
         case leftBehind(at: Version, wanted: Version)
@@ -55,7 +55,8 @@ package enum PlanViolation: Hashable, Sendable {
         case severalZones([String])
         case tooManyInZone(String, Int, limit: Int)
         case tooManyInPool(LabelSelector, Int, limit: Int)
-        /// The wave takes down too many nodes of a service that a drain does not evict, such as a DaemonSet.
+        /// The wave takes down too many nodes that run the same node-bound service, such as a DaemonSet. A drain does
+        /// not move the pods of such a service.
         case tooManyOfService(String, Int, limit: Int)
         case noCanary
         case needlessCanary
@@ -104,9 +105,10 @@ package enum PlanViolation: Hashable, Sendable {
         case notRecreated(to: String)
         /// A do-not-evict annotation forbids the eviction.
         case doNotEvict
-        /// This claim or its volume is being deleted. The data would be lost after the eviction.
+        /// The pod's PVC, or the PersistentVolume of that PVC, is being deleted. The data would be lost after the
+        /// eviction.
         case losesVolume(ClaimID)
-        /// The pod is a batch pod, and the policy never evicts those.
+        /// The pod is a batch pod, such as a Job's pod, and the policy forbids evicting batch pods.
         case batchPod
         /// The eviction would exceed this `backoffLimit` of the pod's Job.
         case endsJob(limit: Int)

@@ -4,11 +4,12 @@ import ClusterModel
 struct PodAffinityMatchCounts {
     private let interPodAffinity: InterPodAffinity
     private let affinityTerms: Set<Int>
-    /// The number of pods that satisfy an affinity term in a topology domain. The first key identifies the set of all
-    /// required affinity terms of a pod. The next index is one term of that set, and the last key is the domain.
+    /// The number of pods that satisfy an affinity term in a topology domain. Read it as
+    /// `matchCounts[affinity][term][domain]`. Here `affinity` identifies the set of all required affinity terms of a
+    /// pod.
     private var matchCounts: [Int: [[Int: Int]]] = [:]
-    /// The indices of the pod affinities that at least one pod in the cluster matches, even a terminating pod. One pod
-    /// affinity is the set of all required affinity terms of a pod.
+    /// The indices of the pod affinities that have at least one matching pod in the cluster. A terminating pod also
+    /// counts as a match. A pod affinity here means all required affinity terms of one pod.
     private var occupied: Set<Int> = []
 
     init(of arrivals: [(pod: Int, node: Int)], _ interPodAffinity: InterPodAffinity) {
@@ -39,8 +40,9 @@ struct PodAffinityMatchCounts {
     /// Records a pod that matches an affinity, but is leaving its node. Such a pod no longer satisfies the affinity of
     /// other pods.
     ///
-    /// It still matters: the scheduler lets a pod with affinity to its own group start alone only if no matching pod
-    /// exists. A leaving pod still exists.
+    /// The pod must still be recorded, because it still exists. While a matching pod exists, the scheduler does not
+    /// apply its exception for the first pod of a group. That exception lets a pod start if it matches its own affinity
+    /// terms.
     mutating func addLeaving(_ matchingPod: Int, on node: Int) {
         for number in interPodAffinity.selectingAffinityTerms[matchingPod, default: []].intersection(affinityTerms) {
             let domains = interPodAffinity.affinityTerms[number].domains
@@ -55,7 +57,8 @@ struct PodAffinityMatchCounts {
         var domain: Int
     }
 
-    /// The topology domains that contain `matchingPod` both before and after its move from `origin` to `node`.
+    /// Returns the topology domains that `matchingPod` does not leave when it moves from `origin` to `node`. For
+    /// example, a move within one zone keeps the pod in that zone.
     func keptDomains(keptBy matchingPod: Int, from origin: Int, to node: Int) -> [AffinityTermDomain] {
         interPodAffinity.selectingAffinityTerms[matchingPod, default: []].intersection(affinityTerms).flatMap {
             number in
@@ -91,11 +94,11 @@ struct PodAffinityMatchCounts {
         }
     }
 
-    /// Picks the next pod of `arrivals` to start. The pod's affinity must be satisfied, with one exception. The
-    /// scheduler lets a pod with affinity to its own group start alone, as long as no matching pod exists.
+    /// Picks the pod of `arrivals` that starts next. Normally the pod's affinity must be satisfied. The scheduler makes
+    /// an exception for a pod that matches its own affinity terms. That pod may start if no matching pod exists yet.
     ///
-    /// A pod that starts may be such a matching pod, and so prevent another pod from starting alone. Pods that cause no
-    /// such problem are picked first. If there are none, the order of `arrivals` decides. The verifier may then reject
+    /// So the order matters: a pod that starts can take this exception away from another pod. This method prefers pods
+    /// that do not have that effect. If all pods have it, the order of `arrivals` decides. The verifier may then reject
     /// a wave that would work in another order.
     func next(of arrivals: [(pod: Int, node: Int)], mayBeFirst: Bool) -> Int? {
         if !mayBeFirst || occupied == affinityTerms { return arrivals.firstIndex(where: satisfiesAffinity) }

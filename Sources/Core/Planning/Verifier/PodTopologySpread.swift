@@ -88,7 +88,8 @@ extension PodTopologySpread {
     struct EligibleDomains: Sendable {
         /// The topology domain of each node. Nil if the spread constraint does not include the node.
         private(set) var domain: [Int?]
-        /// The number of topology domains. This also counts domains in which the spread constraint includes no node.
+        /// The total number of topology domains, such as zones. Domains count here even if the spread constraint
+        /// excludes all their nodes.
         let width: Int
         /// For each topology domain: the number of its nodes that the spread constraint includes.
         private(set) var sizes: [Int: Int] = [:]

@@ -13,7 +13,8 @@ extension PlanVerifier.WaveReplay {
         violations += members.compactMap { serverDowngrade(of: $0, wave: wave.number) }
         if members.contains(where: servesAPI) {
             violations += controlPlaneSkew(to: target, wave: wave.number)
-            // Check for old kubelets only if the minor changes. A patch upgrade does not increase the skew.
+            // Check for kubelets that would be too old only if the wave raises an API server's minor version. A patch
+            // upgrade does not increase the version skew.
             let raisesMinor = members.contains { index in
                 servesAPI(index) && servers[index].map(target.hasLaterMinor) ?? true
             }
@@ -78,8 +79,8 @@ extension PlanVerifier.WaveReplay {
 
     /// Checks that no kubelet becomes newer than the API server's `--emulated-version`.
     private func emulationViolations(_ members: [Int], _ target: Version, wave: Int) -> [PlanViolation] {
-        // Skip the check in the phase that confirms a reversible upgrade. That phase removes `--emulated-version` from
-        // all API servers before it upgrades any worker.
+        // Skip this check if the plan makes a reversible upgrade final (the phase `confirm`). Such a plan removes
+        // `--emulated-version` from all API servers before it upgrades any worker.
         if verifier.request.trialPhase?.kind == .confirm { return [] }
         guard let emulated = verifier.cluster.emulatedVersion, target.hasLaterMinor(than: emulated) else { return [] }
         return members.map {
@@ -101,8 +102,9 @@ extension PlanVerifier.WaveReplay {
 
     private var controlPlane: [Int] { verifier.cluster.nodes.indices.filter(servesAPI) }
 
-    /// The versions of all API servers. Also includes the server version that the Kubernetes API reported in the
-    /// snapshot. That version is left out once a wave has upgraded the control plane.
+    /// The versions of all API servers. The list also has the version that the Kubernetes API reported when the
+    /// snapshot was taken. That reported version is outdated after a wave has upgraded the control plane, and is then
+    /// left out.
     private var apiServers: [Version] {
         let stated = hasUpgradedControlPlane ? nil : verifier.cluster.serverVersion
         return controlPlane.compactMap { servers[$0] } + (stated.map { [$0] } ?? [])

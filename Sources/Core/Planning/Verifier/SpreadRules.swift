@@ -4,8 +4,8 @@ import ClusterModel
 extension PlanVerifier.WaveReplay {
     /// Checks that every moved pod's topology domain stays within `maxSkew` of the emptiest domain.
     ///
-    /// Pods that stay Pending until their own node is back are not counted. The exception is such a pod that is evicted
-    /// last: it still runs while the others are placed.
+    /// Some evicted pods stay Pending until their own node is back. They normally count in no domain. But such a pod
+    /// does count if it is evicted last. It then still runs while the scheduler places the other pods.
     mutating func spreadViolations(
         _ moves: WaveEvictions
     ) -> [(arrival: (pod: Int, node: Int), fault: PlanViolation.DestinationNodeViolation)] {

@@ -17,7 +17,8 @@ extension PlanVerifier.WaveReplay {
         } + volumeLimitViolations(of: pod, on: node) + diskViolations(of: pod, on: node)
     }
 
-    /// Checks inline disks that only one pod on a node may use (VolumeRestrictions).
+    /// Checks the rule of the scheduler plugin VolumeRestrictions for disks that a pod declares inline, without a PVC.
+    /// Only one pod on a node may use such a disk.
     private func diskViolations(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
         verifier.cluster.pods[pod].exclusiveDisks.compactMap { disk in
             let other = podsOnNode[node].first { other in
@@ -66,9 +67,9 @@ extension PlanVerifier.WaveReplay {
             return [.takenVolume(volume.claim, by: self.pod(other).id)]
         }
         guard volume.attachesToOneNode else { return [] }
-        // Look for a pod on another node that uses the same volume, but ignore terminating pods. The volume stays
-        // attached to a terminating pod's node until that pod is gone. This delays the moved pod equally on every node,
-        // so its target node is not wrong.
+        // Look for a pod on another node that uses the same volume. Ignore terminating pods. A terminating pod keeps
+        // the volume attached only until it is gone. The moved pod must wait for that on any node, so the plan's choice
+        // of node is still valid.
         let away = others.first { other in
             let isLeaving = self.pod(other).terminating && self.pod(other).node != self.pod(pod).node
             return !isLeaving && nodeOfPod[other] != nil && nodeOfPod[other] != node

@@ -1,8 +1,8 @@
 import ClusterModel
 
-/// Verifies the pods that the plan leaves Pending until their own node is back. Such a pod must be recreated by a
-/// controller, and must fit on its node after the maintenance. Its downtime must not violate its PDBs, and the pod must
-/// fit on no other node. The user can lift some of these conditions with a waiver (an accepted finding).
+/// Verifies the pods that the plan leaves Pending until their own node is back. Such a pod must have a controller that
+/// recreates it. The pod must fit on its own node after the maintenance, and on no other node. Its downtime must not
+/// violate its PDBs. The user can override some of these conditions by accepting the finding with a waiver.
 extension PlanVerifier.WaveReplay {
     func mayWaitForNode(_ pod: Int) -> Bool {
         verifier.request.letsPodsWait && verifier.cluster.pods[pod].mayWaitForNode
@@ -41,8 +41,8 @@ extension PlanVerifier.WaveReplay {
             }
     }
 
-    /// The violation if a pod is planned to return to its own node, but the node would not accept it again. The user
-    /// cannot override this violation with a waiver.
+    /// Checks a pod that the plan leaves Pending until its own node is back. Returns a violation if that node would not
+    /// accept the pod again. The user cannot override this violation.
     private func lostReturn(of pod: Int, wave: Int) -> PlanViolation? {
         guard let node = nodeOfPod[pod].map(node) else { return nil }
         return returnViolation(of: pod, to: node).map { .target(self.pod(pod).id, to: node.name, $0, wave: wave) }
@@ -73,8 +73,8 @@ extension PlanVerifier.WaveReplay {
             && verifier.images.requirements(of: self.pod(pod)).areMet(by: node)
     }
 
-    /// Whether these Pending pods have equal requests, and each could return to the node of any of the others. If so,
-    /// every pod finds room, in whichever order the drained nodes come back.
+    /// Whether these Pending pods could swap their nodes: they have equal requests, and each can run on the others'
+    /// nodes. If so, every pod finds room, in whichever order the drained nodes come back.
     private func areInterchangeable(_ pods: [Int]) -> Bool {
         let request = requests(of: pods[0])
         let isOneSize = pods.allSatisfy { pod in
@@ -109,9 +109,9 @@ extension PlanVerifier.WaveReplay {
         return nil
     }
 
-    /// Finds a pod on the same node that could not be evicted because of `pod`. The user has accepted that `pod` stays
-    /// Pending until its node is back. Meanwhile `pod` uses up the disruption limit, such as a PDB, that covers both
-    /// pods.
+    /// Finds another pod on the same node whose eviction `pod` would block. After its eviction, `pod` stays Pending
+    /// until its node is back; the user has accepted that. During that time, `pod` uses up the disruption limit, such
+    /// as a PDB, that covers both pods.
     private func blockedPod(keptBy pod: Int, among leaving: [Int], _ waiting: Set<Int>) -> Int? {
         for limit in limitIndices(pod) where !toleratesNodeOutage(limit) {
             let matchingPods = leaving.filter { nodeOfPod[$0] == nodeOfPod[pod] && limitIndices($0).contains(limit) }
@@ -123,9 +123,9 @@ extension PlanVerifier.WaveReplay {
         return nil
     }
 
-    /// Finds a pod that must not be evicted while `pod` stays Pending until its node is back. That is a pod on another
-    /// node with the same workload or disruption limit. It can also be a pod on the same node whose eviction would
-    /// exceed the limit.
+    /// Finds a pod that must not be evicted while `pod` stays Pending until its node is back. Two kinds of pods
+    /// qualify. One is a pod on another node with the same workload or disruption limit, such as a PDB. The other is a
+    /// pod on the same node, if its eviction would exceed that limit.
     private func conflictingEviction(with pod: Int, among leaving: [Int], _ waiting: Set<Int>) -> Int? {
         if let workload = verifier.cluster.pods[pod].workload,
             let away = leaving.first(where: {
@@ -148,17 +148,18 @@ extension PlanVerifier.WaveReplay {
         max(allowed[limit], verifier.disruptionsAllowed.limits[limit].allowedOnNode)
     }
 
-    /// Whether this disruption limit lets all its pods on one node stay down for that node's whole maintenance.
+    /// Whether this disruption limit, such as a PDB, tolerates the outage of a whole node. The limit's pods on that
+    /// node may then all stay down until the node's maintenance ends.
     private func toleratesNodeOutage(_ limit: Int) -> Bool {
         verifier.disruptionsAllowed.limits[limit].isPerNode
             || verifier.disruptionsAllowed.limits[limit].toleratesNodeOutage
     }
 
-    /// Whether a pod that stays Pending until its node is back can be treated as the last pod evicted from that node.
-    /// As the last pod, it blocks no other eviction.
+    /// Whether the drain can evict `pod` last. The pod will stay Pending until its node is back. If it is evicted last,
+    /// its downtime blocks no other eviction.
     ///
-    /// The pod's disruption limit, such as a PDB, must allow one eviction at a time. The other pods under the limit
-    /// must be interchangeable with this pod, and must have other target nodes.
+    /// The pod's disruption limit, such as a PDB, must allow one eviction at a time. The other pods under that limit
+    /// must be interchangeable with `pod`. They must also move to other nodes.
     func isLastEviction(_ pod: Int, after matchingPods: [Int], _ waiting: Set<Int>) -> Bool {
         let limits = limitIndices(pod)
         guard limits.count == 1, allowed[limits[0]] == 1 else { return false }
@@ -203,10 +204,11 @@ extension PlanVerifier.WaveReplay {
     /// to see whether the pod would fit on one of them.
     private static let maxCandidates = 4
 
-    /// Finds pods that the plan leaves Pending until their own node is back, although they fit on another node. The
-    /// other moves of the wave stay unchanged in this test.
+    /// Finds pods that the plan leaves Pending until their own node is back, although they fit on another node. To find
+    /// out, the method tries other nodes for each such pod, and keeps all other moves unchanged.
     ///
-    /// Call this method on the state before the wave, and only if the wave has no other violations.
+    /// Call this method before the wave is applied to the simulated cluster, and only if the wave has no other
+    /// violations.
     func needlessWaits(in wave: Wave) -> [PlanViolation] {
         wave.moves.indices.compactMap { index in
             let move = wave.moves[index]
@@ -227,11 +229,10 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Whether the violation says that the pod affinity of a Pending pod is unmet when that pod returns to its own
-    /// node.
+    /// Whether the violation is an unmet pod affinity of a Pending pod that returns to its own node.
     ///
-    /// `needlessWaits` ignores such violations. For example, Pending pod B needs pod A on its node. If A fits on
-    /// another node, the scheduler still puts A there, regardless of B.
+    /// `needlessWaits` ignores such violations. For example, pod B waits for its drained node, and needs pod A on the
+    /// same node. If A fits on another node, the scheduler moves A there anyway, without regard to B.
     private func isUnmetReturnAffinity(_ claim: PlanViolation, in wave: Wave) -> Bool {
         guard case .target(let pod, _, .affinity, _) = claim else { return false }
         return wave.moves.contains { $0.pod == pod && $0.to == $0.from }
@@ -243,8 +244,8 @@ extension PlanVerifier.WaveReplay {
         let (request, needs) = (self.requests(of: pod), verifier.images.requirements(of: value))
         var found: [Int] = []
         for index in verifier.nodes(namedBy: value) {
-            // Check the node requirements first. For a pod that the plan could not move, they usually exclude most
-            // nodes.
+            // Check the pod's node selector, affinity, tolerations and image requirements first. The plan found no
+            // other node for this pod, so these checks usually exclude most nodes.
             if value.matchesNode(verifier.cluster.nodes[index]), needs.areMet(by: verifier.cluster.nodes[index]),
                 mightTake(index, pod, asking: request, in: wave)
             {

@@ -27,7 +27,7 @@ struct VerifierWaivers: Sendable {
     private static let budgetRules: Set<Finding.Rule> = [
         .impossibleBudget, .exhaustedBudget, .unhealthyPods, .uncountedBudget,
     ]
-    /// The finding rules which report that a pod fits on no other node.
+    /// The kinds of findings that say that a pod fits on no other node.
     fileprivate static let placementRules: Set<Finding.Rule> = [
         .pinnedPod, .noCapacity, .podAffinity, .podAntiAffinity, .topologySpread, .volume, .hostPort,
     ]
@@ -47,8 +47,8 @@ extension PlanVerifier.WaveReplay {
         return waivers.covers([.evictionForbidden], self.pod(pod).waiverSubjects + home)
     }
 
-    /// Whether the user has accepted that the pod stays Pending until its own node is back. Always false for the only
-    /// pod of a webhook that is needed to uncordon nodes.
+    /// Whether the user has accepted that the pod stays Pending until its own node is back. Always false if the pod is
+    /// the only pod of an admission webhook for nodes. Without that pod, the node could not be uncordoned.
     func waivesPlacement(_ pod: Int) -> Bool {
         verifier.request.letsPodsWait && waivers.covers(VerifierWaivers.placementRules, self.pod(pod).waiverSubjects)
             && !verifier.soleNodeWebhookPods.contains(self.pod(pod).id)

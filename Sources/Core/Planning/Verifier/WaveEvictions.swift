@@ -14,14 +14,14 @@ extension PlanVerifier.WaveReplay {
         var ended: [Int] = []
         /// The nodes of the wave.
         var members: Set<Int>
-        /// For each planned move of the wave: the index of its pod. Nil if the cluster has no pod with the name that
-        /// the move gives.
+        /// For each pod move that the plan lists for the wave: the index of the pod. Nil if the cluster has no pod of
+        /// that name.
         var moved: [Int?]
     }
 
     /// Groups the wave's pod moves by outcome. A move to the pod's own node means that the pod stays Pending until that
-    /// node is back. A pod that is not allowed to stay Pending is left out of the result, and `moveViolations` reports
-    /// it.
+    /// node is back. Some pods are not allowed to stay Pending. The result leaves them out, and `moveViolations`
+    /// reports them.
     func classifyMoves(of wave: Wave, evicted: [[Int]]) -> WaveEvictions {
         var isUnclassified = membership(evicted.joined())
         // To find the pod of each move by name, look among the evicted pods first. That is faster than searching all

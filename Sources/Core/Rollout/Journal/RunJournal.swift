@@ -15,20 +15,19 @@ package protocol RunJournal: Sendable {
     /// Returns all runs, the newest first. Runs that were started on this computer come before runs from other
     /// computers.
     func runs() async throws -> [RunMetadata]
-    /// Returns the journal events from which Evenkeel on this computer can resume the run, in the order in which they
-    /// were written.
+    /// Returns the events that this computer needs to resume the run, in the order in which they were written.
     func events(of run: String) async throws -> [RecordedEvent]
-    /// Returns all events of the run. If several computers have executed the run in turn, their events follow each
-    /// other.
+    /// Returns all events of the run. A run can move from one computer to another, for example after a crash. The
+    /// result then has the events of each computer, the earliest computer first.
     func fullHistory(of run: String) async throws -> [RecordedEvent]
-    /// Returns the ID of the period in which this computer executes the run. Nil if there is no such period.
+    /// Returns the ID of this computer's turn at executing the run. Nil if this computer has had no turn.
     ///
-    /// Evenkeel on another computer can take a run over, for example after a crash. Each computer's period has its own
-    /// ID, so that the next computer can record which period it continues.
+    /// Evenkeel on another computer can take a run over, for example after a crash. Each takeover starts a new turn
+    /// with its own ID. The new computer records the ID of the turn that it continues.
     func ownershipID(of run: String) async throws -> String?
     func samples(of run: String) async throws -> [RunHealthSample]
-    /// Returns the eviction and deletion requests that the run recorded before it sent them, the earliest first. Empty
-    /// if the journal does not record requests in advance.
+    /// Returns the run's eviction and deletion requests, the earliest first. The run records each request before it
+    /// sends the request. Empty if this kind of journal does not record requests in advance.
     func evictionRequests(of run: String) async throws -> [EvictionRequest]
 
     /// True if the journal's disk is almost full. The remaining space is only enough to record the outcomes of a few

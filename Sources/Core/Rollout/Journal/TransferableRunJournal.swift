@@ -2,13 +2,13 @@ package import ClusterModel
 
 /// A journal that lets Evenkeel on one computer take over a run that another computer has started.
 package protocol TransferableRunJournal: RunJournal {
-    /// Lets this computer continue a run that Evenkeel on another computer has executed so far. Saves `events`, which
-    /// the other computer stored in the cluster, to this journal. Then records that this computer executes the run from
-    /// now on.
+    /// Lets this computer continue a run that Evenkeel on another computer has executed so far. The other computer has
+    /// stored the run's `events` in the cluster. This method saves them to this journal. Then it records that this
+    /// computer executes the run from now on.
     ///
     /// - Parameters:
-    ///   - term: the ID of the period in which the other computer executed the run. Nil if that computer stored no ID.
-    ///   - instant: the time up to which `events` is complete.
+    ///   - term: the ID of the other computer's turn at executing the run. Nil if that computer stored no ID.
+    ///   - instant: `events` contains everything that happened until this time.
     func takeOver(_ run: RunMetadata, events: [RecordedEvent], from term: String?, until instant: Instant) async throws
 
     /// Records that a run has ended on another computer. This computer executed the run earlier, and then Evenkeel on

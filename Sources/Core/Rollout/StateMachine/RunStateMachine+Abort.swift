@@ -21,9 +21,11 @@ extension RunStateMachine {
         }
     }
 
-    /// True if it is certain that no playbook step is half done on the node. Normally the journal cannot show this,
-    /// because a step may have started just before a crash. It is certain only if the run had stopped starting steps.
-    /// That is the case during an abort, and after a halt that waited only for the current steps.
+    /// True if it is certain that no playbook step is half done on the node.
+    ///
+    /// The journal alone cannot show this, because a step may have started just before a crash. So the result is true
+    /// only if the run had stopped starting steps. The run stops starting steps during an abort. It also does so in a
+    /// quick stop, which waits only for the current steps.
     package func isBetweenSteps(_ node: String) -> Bool {
         let hasHalted = if case .halted = conclusion { isHurried } else { false }
         guard hasHalted || isAborting, let progress = nodes[node] else { return false }
@@ -86,8 +88,8 @@ extension RunStateMachine {
     }
 
     private func isMaintained(_ node: String, _ progress: NodeProgress) -> Bool {
-        // Find the node's phase, because a node that is not drained yet must not count as maintained. Counting the
-        // finished steps is not enough: a playbook without steps would look finished from the start.
+        // Use the node's phase to decide whether its maintenance is complete. The number of finished steps is not
+        // enough. If the playbook has no steps, even a node that is not drained yet would look complete.
         let phase = progress.failure?.phase ?? progress.phase
         if [.pending, .admitted, .draining].contains(phase) { return false }
         return !progress.stepBegan && progress.stepsDone >= spec.steps[node, default: []].count
@@ -99,7 +101,8 @@ extension RunStateMachine {
         progress.stepBegan ? progress.changedSteps + [progress.stepsDone] : progress.changedSteps
     }
 
-    /// Returns why an abort cannot uncordon the node. Nil if it can, possibly after undoing its steps.
+    /// Returns why an abort of the run must leave the node cordoned. Nil if the node can be uncordoned, possibly after
+    /// its playbook steps are undone.
     func obstacleToReturn(of node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> String? {
         if !spec.returnsNodes, isMaintained(node, progress) { return "it has left service for good" }
         guard let liveNode = cluster.node(node) else { return nil }

@@ -79,8 +79,8 @@ extension RunStateMachine {
             nodes[node]?.isCordoned = true
             nodes[node]?.mayBeCordoned = false
             confirmedCordons.remove(node)
-            // The node is cordoned now, so its drain starts. This also applies to a node that was already in
-            // maintenance. That node may have been uncordoned between two playbook steps, and may have new pods.
+            // The node is cordoned now, so its drain starts. A node that was already in maintenance is drained again.
+            // It may have been uncordoned between two playbook steps, and may have received new pods.
             if [.admitted, .inMaintenance].contains(nodes[node]?.phase) { nodes[node]?.enter(.draining, at: instant) }
             workloadsToRecover[node] = cluster.map {
                 Set($0.pods(on: node).filter(\.isEvictable).compactMap(\.workload))
@@ -101,9 +101,9 @@ extension RunStateMachine {
             undo(step, on: node, report)
             endStep(on: node, hasChangedNode: true, at: instant)
         case .leftCordoned(let node, let reason):
-            // The run leaves this node cordoned. Outside an abort, this normally means that a user or another tool had
-            // cordoned the node before the run. The run is then done with the node, as after an uncordon. The exception
-            // is a failed node that is only half maintained: it keeps its state.
+            // The run leaves this node cordoned. Normally the reason is that a user or another tool had cordoned the
+            // node before the run. The run is then done with the node, so update its state as if it were uncordoned. Do
+            // not update the state during an abort, or for a failed node that is only half maintained.
             let isHalfMaintained =
                 nodes[node].map { $0.phase == .failed && (!$0.isUntouched || $0.podStartCheck == .probeIsDue) } ?? false
             if !isAborting, !isHalfMaintained { applyUncordon(of: node, at: instant) }
@@ -168,19 +168,19 @@ extension RunStateMachine {
                 )
             }
         resetNodesForNextVersion(except: begun)
-        // A wave may wait only a limited time until it is safe to start on the live cluster. If that time has run out
-        // for the wave that was just replaced, restart the timer for the new wave.
+        // The run waits only a limited time for a wave to become safe to start. That timeout may already have expired
+        // for the wave that was just replaced. If so, restart the timeout for the new wave.
         if let since = waitingSince, now > watchGaps.deadline(for: spec.timeouts.recover, since: since) {
             waitingSince = nil
         }
         postponements += 1
     }
 
-    /// Resets the progress of the current wave's nodes, so that they can be upgraded again. In an upgrade through
-    /// several versions, each node is maintained once per version. Only nodes that are finished are reset.
+    /// Resets the progress of the current wave's finished nodes, so that they can be upgraded again. In an upgrade
+    /// through several versions, each node is maintained once per version.
     ///
-    /// - Parameter settled: the nodes that keep their progress, because they have already started the upgrade to this
-    ///   wave's version.
+    /// - Parameter settled: the nodes that keep their progress. They have already started the upgrade to this wave's
+    ///   version.
     private mutating func resetNodesForNextVersion(except settled: [String] = []) {
         for node in wave?.nodes ?? [] where nodes[node]?.phase == .recovered && !settled.contains(node) {
             nodes[node] = NodeProgress()
@@ -332,7 +332,8 @@ extension RunStateMachine {
         if waveToProve?.nodes.isEmpty == false { isAdmitted = false }
     }
 
-    /// Returns the phase in which a failed node resumes. Steps that were undone after the failure run again first.
+    /// Returns the phase in which a failed node continues after the run is resumed. If playbook steps were undone after
+    /// the failure, the node repeats those steps first.
     private func resumePhase(of node: String, after failure: NodeProgress.Failure) -> NodePhase {
         let isMaintained = nodes[node].map { $0.stepsDone >= spec.steps[node, default: []].count } ?? true
         return failure.phase == .verifying && !isMaintained ? .inMaintenance : failure.phase

@@ -10,9 +10,11 @@ extension RunStateMachine {
         wave.nodes.filter { [.returned, .recovered].contains(nodes[$0]?.phase) }
     }
 
-    /// Inserts a new canary wave (a small wave that tests the playbook first) before `wave`, if one is needed. It is
-    /// needed if too few nodes of the planned canary wave were maintained, for example because some were skipped. It is
-    /// also needed if the waves were planned again without a canary wave.
+    /// Inserts a new canary wave before `wave`, if one is needed. A canary wave is a small wave that tests the playbook
+    /// first.
+    ///
+    /// A new one is needed if too few canary nodes were maintained, for example because some were skipped. It is also
+    /// needed if the waves were planned again without a canary wave.
     ///
     /// - Returns: nil if `wave` may start.
     func replaceCanary(before wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect]? {
@@ -26,8 +28,8 @@ extension RunStateMachine {
             wave.nodes.filter { ![.skipped, .failed].contains(nodes[$0]?.phase) }
         }
         let controlPlane = cluster.snapshot.controlPlane
-        // Take all nodes for the canary (test) wave from one planned wave. The planner has already checked that the
-        // nodes of one wave can be drained together.
+        // Build the new canary wave (a small test wave) from the nodes of a single planned wave. The planner has
+        // already checked that those nodes can be drained together.
         guard let source = coming.first(where: { candidates($0).contains { !controlPlane.contains($0) } }) else {
             return nil
         }
@@ -40,8 +42,8 @@ extension RunStateMachine {
         return [.record(.replanned(reason: "\(reason)\(canary.count == 1 ? "es" : "") first", waves: [first] + rest))]
     }
 
-    /// Waits for the end of the soak time, in which the cluster is watched after a canary (test) wave. Returns nil once
-    /// that time is over and the cluster is as healthy as before.
+    /// Waits until the soak time ends. During the soak time, the run watches the cluster for problems after a canary
+    /// wave (a small test wave). Returns nil once that time is over and the cluster is as healthy as before.
     mutating func soak(until end: Instant, _ cluster: WatchedClusterCache) -> [RunEffect]? {
         guard let problem = canaryProblem(in: cluster) else {
             waitingSince = nil

@@ -9,9 +9,9 @@ extension RunStateMachine {
     ///
     /// The check runs once, on the first snapshot of the cluster. It ignores nodes that are not Ready.
     mutating func checkCordonOwners() {
-        // The journal shows that the run cordoned these nodes before it was resumed, so treat these cordons as
-        // confirmed. If one of the nodes is schedulable now, it was really uncordoned afterwards. Evenkeel itself may
-        // have done that, just before its previous process ended.
+        // The journal shows that the run cordoned these nodes before it was resumed. So treat the cordons as confirmed,
+        // without waiting for the watch to show them. If one of the nodes is schedulable now, it was uncordoned later.
+        // The previous Evenkeel process may have done that itself, just before it ended.
         confirmedCordons.formUnion(uncheckedCordons)
         defer { uncheckedCordons = [] }
         for node in uncheckedCordons {
@@ -38,9 +38,9 @@ extension RunStateMachine {
         node.unschedulable && (node.cordonOwner.map { $0 == spec.run ?? $0 } ?? false)
     }
 
-    /// True if the user allows maintaining this node, even if another tool has cordoned it or has set the annotation
-    /// `evenkeel.io/hold`. The user allows this with a waiver, which accepts the finding `foreign-cordon` or
-    /// `foreign-work`. An expired waiver does not count.
+    /// True if the user allows maintaining this node in spite of another tool's cordon or an `evenkeel.io/hold`
+    /// annotation. The user allows this with a waiver, which accepts the finding `foreign-cordon` or `foreign-work`. An
+    /// expired waiver is ignored.
     package func isWaived(_ node: String) -> Bool {
         spec.waivers.contains {
             [.externalCordon, .externalMaintenance].contains($0.rule) && $0.subject == node && now < $0.expires
@@ -60,8 +60,9 @@ extension RunStateMachine {
         node.unschedulable && acceptsCordon(of: node.name, by: node.cordonOwner)
     }
 
-    /// Records the nodes for which the watch has confirmed this run's cordon. If such a node is schedulable later, it
-    /// was really uncordoned. For any other node, the watch may simply not show the cordon yet.
+    /// Records the nodes whose cordon by this run has appeared in the watch on the cluster. The watch can lag, so a
+    /// node may still look schedulable just after its cordon. But if a recorded node looks schedulable later, it was
+    /// really uncordoned.
     mutating func watchCordons() {
         for node in nodes.keys { watchCordon(node) }
     }
@@ -82,9 +83,9 @@ extension RunStateMachine {
         return [.record(.skipped(node: node, because: .takenOver(by: nil, progress.stepsDone, of: steps)))]
     }
 
-    /// Uncordons the nodes whose drain was interrupted, if that drain cannot continue now. After a resume, such a drain
-    /// continues only when Evenkeel has checked again on the live cluster that it is safe. Nodes for which this check
-    /// is in progress stay cordoned.
+    /// Uncordons the nodes whose drain was interrupted and cannot continue now. After a resume, Evenkeel must first
+    /// check on the live cluster that such a drain is still safe. A node stays cordoned while that check is in
+    /// progress.
     ///
     /// - Parameter start: the actions that the run is about to request in order to start the wave.
     func uncordonUnprovenNodes(while start: [RunEffect]) -> [RunEffect] {

@@ -8,7 +8,7 @@ extension RunStateMachine {
         progress.isPoweredOff && cluster.node(node)?.ready != true
     }
 
-    /// True if the run still wants to remove the pods from this powered-off node.
+    /// True if this node is powered off, and the run still has to remove the node's pods.
     package func isEvacuating(_ node: String) -> Bool {
         guard stopReason == nil, let progress = nodes[node], [.admitted, .draining].contains(progress.phase) else {
             return false

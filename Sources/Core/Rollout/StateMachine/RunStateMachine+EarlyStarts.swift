@@ -8,9 +8,9 @@ package import Planning
 extension RunStateMachine {
     static let minEarlyStartDelay: Duration = .seconds(2)
     private static let maxEarlyStartDelay: Duration = .seconds(30)
-    /// The maximum time between two searches for nodes that can start their maintenance before their planned wave.
-    /// Cluster events alone are not enough to trigger a search. For example, an `evenkeel.io/hold` annotation or a
-    /// waiver (an accepted finding) can expire without any event.
+    /// The run searches for nodes that can start their maintenance before their planned wave. This is the maximum time
+    /// between two searches. Searching only after cluster events is not enough. For example, an `evenkeel.io/hold`
+    /// annotation or a user's waiver of a finding can expire without any event.
     private static let maxIdleTime: Duration = .seconds(60)
     /// The run looks for nodes that can start their maintenance before their planned wave. This is the maximum number
     /// of nodes that one such search selects for a check on the live cluster.
@@ -37,8 +37,8 @@ extension RunStateMachine {
         return awaitGates(before: next) ?? [.validateEarlyStart(nodes: candidates, wave: next.number)]
     }
 
-    /// Marks an uncordoned node as recovered once each workload that had pods on it has been healthy again. A node does
-    /// not have to wait for the other nodes of its wave.
+    /// Marks each uncordoned node as recovered when its workloads have become healthy again. These are the workloads
+    /// that had pods on the node before the drain. A node does not have to wait for the other nodes of its wave.
     mutating func recoveries(in wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
         let back = wave.nodes.filter { nodes[$0]?.phase == .returned }
         if spec.pace != .eager || back.isEmpty { return [] }
@@ -53,16 +53,16 @@ extension RunStateMachine {
         return back.filter { workloadsToRecover[$0]?.isEmpty == true }.map { .record(.recovered(node: $0)) }
     }
 
-    /// True if the limit on unavailable nodes allows one more node to start.
+    /// True if the limit on unavailable nodes allows the run to cordon one more node.
     private mutating func hasFreeNodeSlot(_ cluster: WatchedClusterCache) -> Bool {
         guard let maxOut = spec.maxOut else { return true }
         let ahead = spec.drainAhead.map { MaintenancePolicy.limit($0, of: cluster.nodes.count) } ?? 0
         return nodeCounts().unavailable < MaintenancePolicy.limit(maxOut, of: cluster.nodes.count) + ahead
     }
 
-    /// Returns how many more nodes may start their playbook now, under the limit on nodes in maintenance (`maxOut`).
-    /// With the `drainAhead` setting, more nodes than that may be drained. These extra nodes wait until other nodes
-    /// finish their maintenance.
+    /// Returns how many more nodes may start their playbook now. `maxOut` limits the number of nodes in maintenance.
+    /// The setting `drainAhead` lets the run drain extra nodes in advance. The playbook of an extra node waits until
+    /// another node finishes its maintenance.
     func freeMaintenanceSlots(_ cluster: WatchedClusterCache) -> Int {
         guard spec.drainAhead != nil, let maxOut = spec.maxOut else { return .max }
         // Failed nodes do not count toward the limit on nodes in maintenance. No step runs on them, and they may stay
@@ -78,8 +78,8 @@ extension RunStateMachine {
         inFlight.effects(on: node).contains { if case .runStep = $0 { true } else { false } }
     }
 
-    /// Returns the later waves whose nodes may start during the current wave. If user-defined checks (gates) must pass
-    /// before each wave, only the next wave qualifies.
+    /// Returns the later waves whose nodes may start their maintenance during the current wave. The user may have
+    /// defined checks (gates) that must pass before each wave. In that case, the result has only the next wave.
     private func wavesToJoin(_ wave: Wave) -> ArraySlice<Wave> {
         let last = spec.lastWave ?? .max
         let coming = spec.waves.dropFirst(waveIndex + 1).prefix {
@@ -88,8 +88,8 @@ extension RunStateMachine {
         return spec.gates.waves.isEmpty ? coming : coming.prefix(1)
     }
 
-    /// Returns the nodes that could be maintained first if the current wave is not safe to start, in the plan's order.
-    /// Empty if the waves must keep their order, for example in an upgrade of the control plane.
+    /// Returns other nodes that the run could maintain first, when the current wave is not safe to start. The nodes are
+    /// in the plan's order. Empty if the waves must keep their order, for example in an upgrade of the control plane.
     package func alternativeNodes(for wave: Wave) -> [String] {
         guard spec.pace == .eager, stopReason == nil, !wave.isCanary, !hasBegun(wave), !spec.haltsOnDrift,
             spec.gates.waves.isEmpty, spec.lastWave == nil, !upgradesControlPlane(wave), let cluster
@@ -118,12 +118,12 @@ extension RunStateMachine {
         spec.waves.dropFirst(waveIndex).prefix { !$0.isCanary && $0.version == wave.version }
     }
 
-    /// Returns the nodes of later waves that might start their maintenance now, in the plan's order. Nodes that were
-    /// slow in earlier runs come first, the slowest at the front. Starting a slow node late would delay the end of the
-    /// run.
+    /// Returns the nodes of later waves that might start their maintenance now. Nodes that were slow in earlier runs
+    /// come first, because starting them late would delay the end of the run. They are sorted with the slowest first.
+    /// The other nodes follow in the plan's order.
     ///
-    /// - Returns: the candidates in `nodes`. For each rejected node, `holds` has the disruption limit, such as a PDB,
-    ///   that blocks it.
+    /// - Returns: the field `nodes` has the candidates. The field `holds` has the rejected nodes, each with the
+    ///   disruption limit (such as a PDB) that blocks it.
     private func earlyStartCandidates(
         _ waves: ArraySlice<Wave>,
         _ cluster: WatchedClusterCache
@@ -151,9 +151,9 @@ extension RunStateMachine {
         return (selected, holds)
     }
 
-    /// Removes the entries of the cache `blockingLimits` that this cluster change may have made outdated. The cache
-    /// says which disruption limit, such as a PDB, keeps each node from starting before its planned wave. If only a
-    /// PDB's status has changed, all entries are kept.
+    /// Updates the cache `blockingLimits` after a change in the cluster. For each node, the cache has the disruption
+    /// limit, such as a PDB, that prevents draining the node ahead of the plan. Entries that may be outdated are
+    /// removed. If only a PDB's status has changed, all entries are kept.
     mutating func invalidateBlockingLimits(after change: ClusterChange) {
         if blockingLimits.isEmpty { return }
         switch change {
@@ -200,8 +200,8 @@ extension RunStateMachine {
         earlyStartDelay = min(earlyStartDelay * 2, Self.maxEarlyStartDelay)
     }
 
-    /// Lets the run check again at once whether a node can start its maintenance before its planned wave. Called when
-    /// the chances have changed, for example after a node was drained or uncordoned.
+    /// Lets the run check again at once whether a node can start its maintenance before its planned wave. Called after
+    /// events that may make this possible, such as the end of a drain or an uncordon.
     mutating func resetEarlyStartDelay() {
         earlyStartDue = Instant(milliseconds: 0)
         earlyStartDelay = Self.minEarlyStartDelay

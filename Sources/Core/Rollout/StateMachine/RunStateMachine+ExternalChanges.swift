@@ -16,9 +16,9 @@ extension RunStateMachine {
         hasEffectInFlight(node) || (cluster.map { !cleanUpFailedNode(node, progress, $0).isEmpty } ?? true)
     }
 
-    /// Skips the wave's nodes that have not started yet, and that a user or another tool has deleted, upgraded or
-    /// cordoned. Also skips nodes with the annotation `evenkeel.io/hold`, which asks to keep a node in service. Nil if
-    /// there is nothing to skip.
+    /// Skips nodes of the wave before their maintenance starts, if a user or another tool has deleted, upgraded or
+    /// cordoned them. Also skips nodes with the annotation `evenkeel.io/hold`, which asks to keep a node in service.
+    /// Nil if there is nothing to skip.
     func skips(in wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect]? {
         let skips: [RunEffect] = wave.nodes.compactMap { node in
             guard let progress = nodes[node], progress.phase == .pending, !progress.isCordoned else { return nil }
@@ -53,8 +53,8 @@ extension RunStateMachine {
     }
 
     /// True if a user or another tool blocks the node's maintenance, with a cordon or with the annotation
-    /// `evenkeel.io/hold`. False if the user has told Evenkeel to ignore that block. The run's own cordons do not
-    /// count; it recognizes them by an annotation with the run's ID.
+    /// `evenkeel.io/hold`. False if the user has told Evenkeel to ignore that block. The run's own cordons are not
+    /// blocks; the run recognizes them by an annotation with its ID.
     func isBlockedExternally(_ node: String, _ cluster: WatchedClusterCache) -> Bool {
         // A node that is removed permanently is never blocked. It is drained even if another tool has cordoned it, or
         // has set the annotation `evenkeel.io/hold`.
@@ -71,15 +71,15 @@ extension RunStateMachine {
         }
     }
 
-    /// Cleans up after a node has failed. If no playbook step has changed the node, uncordons it. Otherwise undoes the
-    /// steps first, if each has an undo script and the settings ask for that (`undoesFailures`). In all other cases the
-    /// node stays cordoned for inspection.
+    /// Cleans up after a node has failed. If no playbook step has changed the node, uncordons it. A changed node is
+    /// uncordoned only after its steps are undone. Undoing needs the setting `undoesFailures`, and an undo script for
+    /// each step. Without them, the node stays cordoned for inspection.
     func cleanUpFailedNode(_ node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> [RunEffect] {
         guard progress.failure?.phase != .returning, progress.remark == nil, !hasEffectInFlight(node) else { return [] }
         if progress.hasFailedInService { return isolate(node, progress, cluster) }
         guard progress.isCordoned else { return [] }
-        // The node has no changes from playbook steps, so normally it can be uncordoned. But if a step has failed and
-        // was undone, uncordon the node only if the user's settings say so.
+        // No playbook step has left changes on the node, so normally it can be uncordoned. The exception is a node on
+        // which a step failed and was then undone. Uncordon such a node only if the user's settings allow it.
         if progress.isUntouched {
             if progress.isStepUndone, !spec.undoesFailures { return [] }
             guard needsProbe(progress) else { return [.uncordon(node: node)] }

@@ -2,7 +2,8 @@ import Planning
 
 /// Lets the user execute only a part of a plan: the run halts after a chosen wave, although more waves remain.
 extension RunStateMachine {
-    /// Halts the run if the user asked it to stop after an earlier wave than `wave`. Nil if `wave` should be executed.
+    /// Halts the run before `wave`, if the user chose an earlier wave as the last one to execute. Nil if `wave` should
+    /// be executed.
     func haltAfterLastWave(before wave: Wave) -> [RunEffect]? {
         guard let last = spec.lastWave, wave.number > last, !hasBegun(wave) else { return nil }
         let end = "wave \(last) is done, and the run was to end there"

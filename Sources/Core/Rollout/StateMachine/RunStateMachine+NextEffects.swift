@@ -85,9 +85,9 @@ extension RunStateMachine {
         return now < due ? [.wake(at: due)] : [.validateWave(wave: wave.number), .wake(at: now + .seconds(2))]
     }
 
-    /// Handles a wave that did not become safe to start on the live cluster before its timeout. Moves the wave to a
-    /// later position, after the other waves that upgrade to the same version. At most two waves in a row are postponed
-    /// like this. Halts the run if the wave cannot be postponed.
+    /// Postpones a wave, or halts the run. Called when the wave has not become safe to start within its timeout. The
+    /// wave moves behind the other waves with the same target version. At most two waves in a row are postponed. If the
+    /// wave cannot be postponed, the run halts.
     private func postponeOrHalt(_ wave: Wave) -> RunEvent {
         let reason = "wave \(wave.number) could not be proven safe in \(DurationFormatter.text(spec.timeouts.recover))"
         let why = proofFailure.map { ": \($0)" } ?? ""
@@ -113,8 +113,8 @@ extension RunStateMachine {
         return wave.nodes.contains(where: cluster.snapshot.controlPlane.contains)
     }
 
-    /// The maximum number of waves in a row that the run moves to a later position because they are not safe to start.
-    /// If the next wave is not safe either, the cause probably affects the whole cluster, and the run halts.
+    /// The run postpones a wave that is not safe to start. This is the maximum number of postponements in a row. If one
+    /// more wave is unsafe, the cause probably affects the whole cluster, and the run halts.
     private static let maxPostponements = 2
 
     private func finishWaveIfDone(_ wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
@@ -155,9 +155,9 @@ extension RunStateMachine {
 
     // MARK: The phases of a node
 
-    /// Returns the effects to perform for the node now.
+    /// Returns the next actions to perform for the node, such as a cordon or an eviction.
     ///
-    /// - Parameter context: nil while the watch on the cluster is down.
+    /// - Parameter context: values that all nodes of the wave share. Nil while the watch on the cluster is down.
     func nextEffects(for node: String, in mode: RunMode, _ context: inout WaveContext?) -> [RunEffect] {
         guard let progress = nodes[node], stopReason == nil || progress.needsUncordon else { return [] }
         if mode != .abort, let effects = skipOnRequest(node, progress) { return effects }
@@ -221,7 +221,7 @@ extension RunStateMachine {
 
     /// True if the node's maintenance may start although `pods` are still on the node. These pods tolerate the cordon,
     /// so the scheduler has put them back on the node during the drain. They will be unavailable during the
-    /// maintenance. So their disruption budgets, and the policy for Jobs, must allow that now.
+    /// maintenance. Their disruption budgets and the user's policy for Jobs must allow this downtime.
     private func mayGoDown(_ pods: [Pod], _ progress: NodeProgress, _ context: inout WaveContext) -> Bool {
         if pods.isEmpty { return true }
         if pods.contains(where: { isAwaitedJob($0, progress) }) { return false }
@@ -233,9 +233,9 @@ extension RunStateMachine {
             case .mayAskOperator, .mustWaitForOtherPod, .mustStay: false
             }
         }
-        // `trial` is a copy of the tracker in which these pods have used up allowed disruptions. Keep the copy only if
-        // all the pods may go down. Otherwise this node must wait anyway, so leave the allowed disruptions to pods on
-        // other nodes.
+        // The code above has reserved one allowed disruption for each pod in `trial`, a copy of the tracker. Keep these
+        // reservations only if every pod got one. Otherwise this node must wait anyway, and pods on other nodes can use
+        // the allowed disruptions.
         context.budgetTracker = mayAll ? trial : tracker
         return mayAll
     }
@@ -302,9 +302,9 @@ extension RunStateMachine {
             )
         }
         guard progress.leaving.isEmpty, inFlight.effects(on: node).isEmpty else { return [] }
-        // The code below applies only if PDBs block every pod on the node. So also check the pods that were left out
-        // above, such as pods that wait to retry a refused eviction. Use a copy of the tracker, so that this check uses
-        // up no allowed disruptions.
+        // Continue only if PDBs block every pod on the node. The code above has not checked all pods: for example, it
+        // skips pods that wait to retry a refused eviction. Check the remaining pods now. Use a copy of the tracker, so
+        // that this check uses up no allowed disruptions.
         var others = tracker
         let rest = pods.filter { pod in !due.contains { $0.uid == pod.uid } }.map { others.reserveEviction(of: $0) }
         guard (answers.map(\.1) + rest).allSatisfy(\.isBlocked) else { return [] }
@@ -313,9 +313,10 @@ extension RunStateMachine {
 
     /// True if the last healthy pod of each workload must not be evicted yet.
     ///
-    /// A maintained node that has not started any pod since its uncordon may be broken. A workload could lose its last
-    /// pod if the replacement were scheduled to that node. So other pods are evicted first, and their replacements test
-    /// the node. If none of them is scheduled to the node, waiting cannot help, and the last pods are evicted too.
+    /// A maintained node may be broken if no pod has started on it since its uncordon. If the replacement of a
+    /// workload's last pod went to that node, the workload could be down. So the drain evicts other pods first. If one
+    /// of their replacements starts on the node, the node works. If no replacement goes to the node, waiting cannot
+    /// help, and the last pods are evicted too.
     private func keepsLastPods(among pods: [Pod], _ progress: NodeProgress, _ context: inout WaveContext) -> Bool {
         guard hasUnprovenNodesInService else { return false }
         let lastPods =
@@ -327,9 +328,9 @@ extension RunStateMachine {
         return isEvicting || hasOthers && now < max(progress.since, podChecks.lastEviction) + Self.schedulingTimeout
     }
 
-    /// Decides what to do with a pod when PDBs block all pods that are left on the node. First requests the eviction
-    /// anyway, because a Kubernetes operator (a controller) may react by moving the pod. If that does not help, deletes
-    /// the pod, but only if the user has allowed bypassing its PDB.
+    /// Decides what to do with a pod when PDBs block all remaining pods of the node. First, the run requests the
+    /// eviction anyway. A Kubernetes operator may react to that request by moving the pod. If the pod stays, the run
+    /// deletes it, but only if the user has allowed bypassing its PDB.
     private func lastResort(
         for pod: Pod,
         _ permission: AllowedEvictionTracker.EvictionDecision,
@@ -349,11 +350,11 @@ extension RunStateMachine {
         }
     }
 
-    /// The time that a Kubernetes operator (a controller) gets to move a pod or relax its PDB, after the first refused
-    /// eviction. After this time, Evenkeel deletes the pod if the user has allowed bypassing the PDB.
+    /// How long a Kubernetes operator has to move a pod or relax its PDB, after the first refused eviction. After this
+    /// time, Evenkeel deletes the pod if the user has allowed bypassing the PDB.
     static let operatorGracePeriod: Duration = .seconds(60)
 
-    /// Returns the time until which the drain waits for the pods of Jobs. Nil if the policy sets no such time.
+    /// Returns the deadline for the drain's wait for Job pods to finish. Nil if the user's policy sets no deadline.
     func jobDeadline(for progress: NodeProgress) -> Instant? {
         if case .wait(let limit) = spec.jobs { progress.since + limit } else { nil }
     }
@@ -365,8 +366,8 @@ extension RunStateMachine {
         return max(0, limit - requestedEvictions - nodes.values.reduce(0) { $0 + $1.leaving.count })
     }
 
-    /// Returns, by UID, the pods that must count as unavailable although the cluster may still show them as healthy.
-    /// These are the pods that this run is evicting, and the pods that stay on a node during its maintenance.
+    /// Returns, by UID, the pods that must count as unavailable. The cluster may still show them as healthy. They are
+    /// the pods that this run is evicting, and the pods that stay on a node during its maintenance.
     private func leavingPods(_ cluster: WatchedClusterCache) -> [String: PodID] {
         var leaving = podsDownWithNodes(cluster)
         for progress in nodes.values { leaving.merge(progress.leaving) { first, _ in first } }
@@ -420,7 +421,8 @@ extension RunStateMachine {
     }
 
     /// Returns the components, such as DaemonSet pods, that must be ready on the node again after its maintenance. If
-    /// none were recorded, the node only must have no startup taint, such as `node.cilium.io/agent-not-ready`.
+    /// none were recorded, one requirement remains: the node must have no startup taint, such as
+    /// `node.cilium.io/agent-not-ready`.
     func requiredReadiness(of node: String) -> NodeReadiness { nodes[node]?.readiness ?? NodeReadiness() }
 
     /// The kubelet version that the nodes of the current wave must have after their maintenance.
@@ -459,7 +461,8 @@ struct WaveContext {
 
     init(_ cluster: WatchedClusterCache) { self.cluster = cluster }
 
-    /// Returns as many of the pods as the limit for concurrent evictions still allows, and reserves their slots.
+    /// Returns the pods that may be evicted now under the limit on concurrent evictions. Counts their evictions against
+    /// that limit.
     mutating func takeEvictionSlots<Pod>(for pods: [Pod], of count: () -> Int) -> ArraySlice<Pod> {
         let left = evictionSlots ?? count()
         let chosen = pods.prefix(left)

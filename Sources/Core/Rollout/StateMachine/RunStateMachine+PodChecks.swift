@@ -26,8 +26,8 @@ extension RunStateMachine {
         return progress.phase == .verifying || progress.phase == .failed && progress.isUntouched
     }
 
-    /// Records each maintained node on which a regular pod has started by now, which shows that the node works. Applies
-    /// only to nodes on which Evenkeel could not create its own test pod.
+    /// Records the maintained nodes on which a regular pod has started. That start shows that the node works. The run
+    /// needs this evidence only if Evenkeel could not create its own test pod on the node.
     func startedFirstPods(_ cluster: WatchedClusterCache) -> [RunEffect] {
         podChecks.unprovenNodes.sorted().compactMap { node in
             guard let progress = nodes[node], let pod = cluster.pods(on: node).first(where: { proves($0, progress) })
@@ -38,9 +38,9 @@ extension RunStateMachine {
 
     private func proves(_ pod: Pod, _ progress: NodeProgress) -> Bool {
         if pod.isInHostNetwork { return false }
-        // A reboot restarts every pod. So a pod that became Ready after the reboot command shows that the node can
-        // start pods. The two times come from different clocks. The result is still correct if the clocks differ by
-        // less than the duration of the reboot.
+        // A reboot restarts every pod. So if a pod became Ready after the reboot command, the node can start pods.
+        // Evenkeel's clock gives the time of the command, and the node's clock gives `readySince`. The comparison is
+        // correct as long as the clocks differ by less than the duration of the reboot.
         if let orderedAt = progress.boot?.orderedAt, pod.isHealthy, let readySince = pod.readySince,
             readySince + spec.windows.clockOffset > orderedAt
         {
@@ -52,8 +52,9 @@ extension RunStateMachine {
         return isNew && (pod.phase == .running || pod.isPendingWithAddress)
     }
 
-    /// Tracks the first pod that is scheduled to each node after its maintenance and uncordon. Records since when that
-    /// pod has been Pending without a network, so that a timeout can detect a broken node.
+    /// Watches the first pod that is scheduled to each node after the node's maintenance and uncordon. If that pod is
+    /// Pending without a network, records when this state began. If the state lasts too long, the run treats the node
+    /// as broken.
     mutating func watchFirstPods(_ cluster: WatchedClusterCache) {
         for node in podChecks.unprovenNodes {
             guard [.returned, .recovered].contains(nodes[node]?.phase) else { continue }
@@ -61,9 +62,9 @@ extension RunStateMachine {
                 let since = podChecks.firstPods[node]?.since ?? now
                 podChecks.firstPods[node] = PodStartTracker.PendingFirstPodOnNode(pod: pod.id, since: since)
             } else if podChecks.firstPods[node] != nil, shortfall(in: cluster, nodesAreOut: true) == nil {
-                // The Pending pod on this node is gone, but it may never have started. Docker Swarm and ECS remove a
-                // pod (task) that cannot start, and create a new one. So stop the timeout for the node's first pod only
-                // here, where no workload lacks a pod.
+                // The node no longer has a Pending pod, but that alone does not show that the pod has started. Docker
+                // Swarm and ECS remove a pod (task) that cannot start, and create a new one. In this branch, no
+                // workload lacks a pod either. So it is safe to stop the timeout for the node's first pod.
                 podChecks.firstPods[node] = nil
             }
         }
@@ -124,11 +125,11 @@ extension RunStateMachine {
         return now < podChecks.lastEviction + Self.schedulingTimeout && hasUnscheduledReplacements(cluster)
     }
 
-    /// Returns the times until which evictions pause, one for each just-uncordoned node that the scheduler cannot use
-    /// yet. Covers only nodes that have not started a pod since their maintenance.
+    /// Returns how long evictions must pause after recent uncordons, as one deadline for each node.
     ///
-    /// Such a node may be broken, and the next replacement pods should test it. But Kubernetes removes the
-    /// `unschedulable` taint only some time after the uncordon. Pods that are evicted earlier would go to other nodes.
+    /// A maintained node may be broken until a pod has started on it. So the next replacement pods should go to that
+    /// node, to show whether it works. But Kubernetes removes the `unschedulable` taint only some time after the
+    /// uncordon. Without the pause, the replacement pods would go to other nodes.
     func reopeningDeadlines(_ cluster: WatchedClusterCache) -> [Instant] {
         podChecks.unprovenNodes.compactMap { name in
             guard let progress = nodes[name], [.returned, .recovered].contains(progress.phase),
@@ -145,12 +146,12 @@ extension RunStateMachine {
         podChecks.unprovenNodes.contains { [.returned, .recovered].contains(nodes[$0]?.phase) }
     }
 
-    /// True if a replacement pod is not scheduled yet, and so may still test a maintained node that has not started any
-    /// pod.
+    /// True if a replacement pod is not scheduled yet, and may still go to an unproven node. A maintained node is
+    /// unproven until a pod has started on it.
     ///
-    /// Before the wave, Evenkeel predicted which pods would stay Pending because no other node can take them. Such a
-    /// pod still counts here if it can run on the untested node. That node may still have been unschedulable at the
-    /// time of the prediction.
+    /// Before the wave, Evenkeel predicted that some pods would stay Pending because no other node can take them. Such
+    /// a pod is included if it can run on an unproven node. The prediction may be outdated, because that node may still
+    /// have been unschedulable then.
     private func hasUnscheduledReplacements(_ cluster: WatchedClusterCache) -> Bool {
         let unscheduled = Dictionary(grouping: cluster.pods(on: "").compactMap(\.workload), by: \.self)
         let waitingPods = Dictionary(grouping: podChecks.waitingPods.values.joined(), by: \.workload)
@@ -161,8 +162,9 @@ extension RunStateMachine {
         }
     }
 
-    /// True if the replacement of this pod could test an uncordoned node that has not started any pod since its
-    /// maintenance. The pod must use the pod network, and must be able to run on such a node.
+    /// True if the replacement of this pod could show that an unproven node works, by starting on it. A maintained node
+    /// is unproven until a pod has started on it. The pod must use the pod network, and must be able to run on an
+    /// uncordoned, unproven node.
     private func mayTestUnprovenNode(_ pod: Pod, _ cluster: WatchedClusterCache) -> Bool {
         if pod.isInHostNetwork || pod.drainBehavior == .leavesWithNode { return false }
         let requirements = SchedulingRequirements(
@@ -175,16 +177,17 @@ extension RunStateMachine {
         }
     }
 
-    /// Saves the specs of the node's pods whose replacements may stay Pending until this node is uncordoned. The drain
-    /// deletes these pods, but the run still needs their specs to find out on which nodes the replacements can run.
+    /// Saves the specs of some pods on the node, before the drain deletes them. The replacements of these pods may stay
+    /// Pending until this node is uncordoned. The run later uses the specs to find out which nodes could run the
+    /// replacements.
     mutating func rememberWaitingPods(on node: String) {
         podChecks.waitingPods[node] = cluster?.pods(on: node).filter { pod in
             pod.isEvictable && pod.workload.map { waitingForNode[$0] != nil } ?? false
         }
     }
 
-    /// The deadlines of the checks that maintained nodes can start pods. The state machine must be woken up at each of
-    /// these times.
+    /// The run checks that each maintained node can start pods. These are the deadlines of the checks. The state
+    /// machine must be woken up at each deadline.
     var podCheckDeadlines: [Instant] {
         let probes = podChecks.probes.values.map { watchGaps.deadline(for: Self.slowProbeThreshold, since: $0.since) }
         let reopenings = cluster.map(reopeningDeadlines) ?? []

@@ -24,8 +24,8 @@ struct RebalanceProgress: Sendable {
     var moved = 0
     /// How full the nodes were before the first move.
     var before: NodeUtilizationRange?
-    /// The workloads whose pods the run no longer tries to move to emptier nodes. For each, an eviction was refused, or
-    /// the replacement pod was scheduled to the same node.
+    /// The workloads that are excluded from further moves to emptier nodes. A workload is excluded if an eviction of
+    /// its pod was refused. It is also excluded if the replacement pod was scheduled to the same node again.
     var excludedWorkloads: Set<WorkloadID> = []
     var isOver = false
 

@@ -63,9 +63,9 @@ extension RunStateMachine {
         if !started.isEmpty { return started }
         watchFirstPods(cluster)
         guard startBlock != nil else { return nil }
-        // A maintained node seems broken. But if the run is waiting for a maintenance window, keep waiting and do not
-        // mark the node as failed. Outside the windows, the run has released its lock on the cluster (a Lease). Users
-        // may then work on the nodes, and make them NotReady on purpose.
+        // A maintained node seems broken. But do not mark it as failed while the run waits for a maintenance window.
+        // Between windows, the run releases its lock on the cluster, which is a Lease. Users may then work on the
+        // nodes, and make them NotReady on purpose.
         if let wave, !isAdmitted, !hasBegun(wave), let waiting = awaitWindow(for: wave, cluster) { return waiting }
         if !isAdmitted { waitingSince = nil }
         let failures = failNotReadyNodes() + overdueFirstPods()

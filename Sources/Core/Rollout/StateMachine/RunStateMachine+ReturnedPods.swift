@@ -23,8 +23,8 @@ struct EvictedPod: Sendable {
     /// The tolerance for clock skew between the cluster and the computer that runs Evenkeel.
     private static let clockTolerance: Duration = .seconds(5)
 
-    /// True if `other` is the replacement of this evicted pod, and was created while the node was cordoned. This is a
-    /// guess from the pods' names and timestamps.
+    /// True if the pod `other` replaces this evicted pod, and was created while the node was cordoned. The result is a
+    /// guess, based on the pods' names and timestamps.
     func isReplaced(by other: Pod) -> Bool {
         guard other.id.namespace == pod.namespace, Self.namePrefix(of: other.id) == Self.namePrefix(of: pod) else {
             return false
@@ -100,8 +100,8 @@ extension RunStateMachine {
         cluster?.pods(on: node).count { $0.isEvictable && !staysWithNode($0) }
     }
 
-    /// Returns, by UID, the pods that tolerate the cordon and have stayed on nodes in maintenance. These pods count as
-    /// unavailable, although the cluster may still show them as healthy.
+    /// Returns, by UID, the pods that are down because their node is in maintenance. These pods tolerate the cordon,
+    /// and so have stayed on the node. The cluster may still show them as healthy.
     func podsDownWithNodes(_ cluster: WatchedClusterCache) -> [String: PodID] {
         var pods: [String: PodID] = [:]
         for (node, progress) in nodes where progress.isCordoned {

@@ -3,8 +3,8 @@ import Planning
 /// Puts a `PreferNoSchedule` taint (the steering taint) on nodes that still await maintenance. Replacement pods then
 /// prefer nodes from which they need not be evicted again.
 extension RunStateMachine {
-    /// Adds the actions that update Evenkeel's `PreferNoSchedule` taint to `effects`, the actions that the run wants to
-    /// perform. The taint makes the scheduler avoid nodes that await maintenance. Actions that depend on the taints are
+    /// Returns `effects`, the run's next actions, together with any needed update of Evenkeel's `PreferNoSchedule`
+    /// taints. The taints steer new pods away from nodes that await maintenance. Actions that depend on the taints are
     /// delayed until the update is done.
     ///
     /// The taints are set just before the run checks that a wave is safe to start. They are removed before the run
@@ -40,9 +40,9 @@ extension RunStateMachine {
 }
 
 extension RunEffect {
-    /// True if Evenkeel's `PreferNoSchedule` taints must be removed from the nodes before this action. An action that
-    /// ends the run must leave no taints behind. An action that chooses a pod to move predicts the scheduler's choice,
-    /// which the taints would change.
+    /// True if Evenkeel's `PreferNoSchedule` taints must be removed from the nodes before this action. This applies to
+    /// the end of the run, which must leave no taints behind. It also applies to rebalancing, which predicts where the
+    /// scheduler will put a pod. The taints would change the scheduler's choice.
     fileprivate var needsTaintsRemoved: Bool {
         switch self {
         case .record(.halted), .record(.finished), .record(.aborted), .conclude, .rebalance: true

@@ -43,7 +43,8 @@ extension RunStateMachine {
         return late.min().map { "\($0) is still there \(DurationFormatter.text(limit)) after it was told to go" }
     }
 
-    /// Returns the deadline of a drain. The time for waiting for Jobs is added to the drain timeout.
+    /// Returns the deadline of a drain. If the drain may wait for Jobs to finish, that waiting time is added to the
+    /// drain timeout.
     func drainDeadline(_ progress: NodeProgress) -> Instant {
         watchGaps.deadline(for: spec.timeouts.drain, since: jobDeadline(for: progress) ?? progress.since)
     }
@@ -80,10 +81,11 @@ extension RunStateMachine {
         return "not drained in \(DurationFormatter.text(spec.timeouts.drain))"
     }
 
-    /// Halts the run if all nodes of the wave are finished, but a workload has not become healthy again in time.
+    /// Halts the run if all nodes of the wave are finished, but a workload has not become healthy again in time. The
+    /// timeout starts at the last phase change of any node of the whole wave. That includes nodes whose workloads were
+    /// already healthy again, because these workloads may lose pods again.
     ///
-    /// - Parameter rest: the current wave, possibly without the nodes whose workloads are already healthy again. Those
-    ///   nodes still count for the start of the timeout, because their workloads may lose pods again.
+    /// - Parameter rest: the current wave. Nodes whose workloads are healthy again may be left out.
     private func recoveryTimeout(of rest: Wave) -> RunEffect? {
         guard rest.nodes.allSatisfy({ isFinished($0) }), let wave else { return nil }
         guard let last = wave.nodes.compactMap({ nodes[$0]?.since }).max() else { return nil }
@@ -122,8 +124,8 @@ extension RunStateMachine {
         return .wake(at: next + .milliseconds(1))
     }
 
-    /// Brings a stopping run to a halt. Nodes whose playbook has started finish it, untouched nodes are uncordoned, and
-    /// failed nodes stay cordoned.
+    /// Brings a stopping run to a halt. A node that has started its playbook finishes the playbook. A node that no step
+    /// has changed is uncordoned. Failed nodes stay cordoned.
     mutating func windDown() -> [RunEffect] {
         var context = cluster.map(WaveContext.init)
         if isAborting { return abortEffects(&context) }
@@ -140,9 +142,8 @@ extension RunStateMachine {
         return busy ? [wakeUp(for: wave)] : [halt]
     }
 
-    /// True if the node must stay cordoned because of a gate: a user-defined check that must pass before the uncordon.
-    /// This is the case if a gate has failed. It is also the case if the run must halt at once, and cannot wait for the
-    /// node's gates.
+    /// True if a gate keeps the node cordoned. A gate is a user-defined check that must pass before the uncordon.
+    /// Either a gate has failed, or the run must halt at once and cannot wait for the node's gates.
     func isHeldByGate(_ node: String) -> Bool {
         failedGate != nil || isHurried && awaitGates(beforeReturnOf: node) != nil
     }

@@ -3,8 +3,8 @@ import Planning
 
 /// Waits for maintenance windows.
 extension RunStateMachine {
-    /// Returns the actions with which the run waits until a maintenance window allows the wave. Nil if the wave may
-    /// start now.
+    /// Makes the run wait for a maintenance window in which the wave may start. Returns the actions for this wait, or
+    /// nil if the wave may start now.
     mutating func awaitWindow(for wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect]? {
         awaitedWindowStart = nil
         if spec.startsNoWave { return haltUntilWindow(wave, "wave \(wave.number) does not start now") }
@@ -33,9 +33,9 @@ extension RunStateMachine {
         return isFinishing || !hasOnlyCancellableEffects ? [] : [.record(.halted(reason: reason, code: .awaitsWindow))]
     }
 
-    /// After a canary wave (a small test wave), the run watches the cluster for problems until `end`. If the
-    /// maintenance window closes earlier and the cluster is healthy, this method halts an automatically started run.
-    /// When the run is resumed, it checks the nodes of the canary wave again.
+    /// Halts an automatically started run if its maintenance window closes before the soak time ends at `end`. During
+    /// the soak time, the run watches the cluster for problems after a canary wave (a small test wave). The run halts
+    /// only if it has seen no problem so far. After a resume, it checks the nodes of the canary wave again.
     ///
     /// - Returns: nil if the run may keep watching until `end`.
     func haltInSoak(until end: Instant, _ wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect]? {

@@ -14,14 +14,14 @@ package struct RunStateMachine: Sendable {
     package internal(set) var waveIndex = 0
     /// The number of healthy pods of each workload at the start of the current wave. Restored from the journal.
     package internal(set) var baseline: [WorkloadID: Int] = [:]
-    /// The number of pods of each workload that can run only on the node that they were evicted from. They stay Pending
-    /// until that node is uncordoned. Restored from the journal.
+    /// For each workload: the number of evicted pods that can run only on their old node. They stay Pending until that
+    /// node is uncordoned. Restored from the journal.
     package internal(set) var waitingForNode: [WorkloadID: Int] = [:]
-    /// The time until which the run watches the cluster after a canary wave (a small test wave). The next wave waits
-    /// until then. Restored from the journal.
+    /// The end of the soak time. After a canary wave (a small test wave), the run watches the cluster for problems
+    /// until this time. Only then may the next wave start. Restored from the journal.
     package internal(set) var soakEnd: Instant?
-    /// The number of nodes that the plan has in canary waves (small waves that test the playbook first), by target
-    /// version.
+    /// For each target version: the number of nodes in the plan's canary waves. A canary wave is a small wave that
+    /// tests the playbook first.
     let canarySizes: [Version?: Int]
     package internal(set) var isAdmitted = false
     /// The nodes whose preparation steps are done. Restored from the journal.
@@ -61,29 +61,30 @@ package struct RunStateMachine: Sendable {
     /// The start of the maintenance window that the current wave waits for; nil if it waits for none. Not restored from
     /// the journal.
     var awaitedWindowStart: Instant?
-    /// The time when the run began its current wait. It waits either until the wave is safe to start on the live
-    /// cluster, or until workloads are healthy again. Not restored from the journal.
+    /// The time when the run began to wait. Before a wave, the run waits until the wave is safe to start. After a wave,
+    /// it waits until the workloads are healthy again. Not restored from the journal.
     var waitingSince: Instant?
     /// How often the run has reordered or replanned its remaining waves since it last started a wave. Resuming the run
     /// resets the count.
     var postponements = 0
-    /// After a check on the live cluster has found the wave unsafe: the earliest time to repeat the check. Not restored
-    /// from the journal.
+    /// The earliest time to check again on the live cluster whether the wave is safe to start. Set after a check has
+    /// failed. Not restored from the journal.
     var proofDue = Instant(milliseconds: 0)
-    /// The time when the run last asked for a check on the live cluster that nodes are safe to drain.
-    /// `proofCooldownEnd` is the earliest time for the next such check. Neither is restored from the journal.
+    /// The run checks on the live cluster whether nodes are safe to drain. This is the time when it last requested such
+    /// a check. `proofCooldownEnd` is the earliest time for the next check. Neither property is restored from the
+    /// journal.
     var proofRequestedAt = Instant(milliseconds: 0)
     var proofCooldownEnd = Instant(milliseconds: 0)
     /// The earliest time to check again whether a node can start its maintenance before its planned wave.
     /// `earlyStartDelay` is the pause after a check that found no such node. Neither is restored from the journal.
     var earlyStartDue = Instant(milliseconds: 0)
     var earlyStartDelay = RunStateMachine.minEarlyStartDelay
-    /// The run searches for nodes that can start their maintenance before their planned wave. After a search without
-    /// result, the run does not search again until this time, unless the cluster or the run changes. Not restored from
-    /// the journal.
+    /// The run searches for nodes that can start their maintenance before their planned wave. If a search finds none,
+    /// the next search waits until this time. A change of the cluster or of the run ends the wait earlier. Not restored
+    /// from the journal.
     var idleUntil = Instant(milliseconds: 0)
-    /// For each node: the disruption limit, such as a PDB, that last kept the node from being drained before its
-    /// planned wave. Not restored from the journal.
+    /// For each node: the disruption limit, such as a PDB, that blocked the last attempt to drain it ahead of the plan.
+    /// Not restored from the journal.
     var blockingLimits: [String: BudgetPrecheck.BlockingDisruptionLimit] = [:]
     /// The earliest time to check again whether the workloads of uncordoned nodes are healthy again. Not restored from
     /// the journal.
@@ -91,12 +92,12 @@ package struct RunStateMachine: Sendable {
     /// For each node: the workloads that must become healthy again before the node counts as recovered. At first these
     /// are all workloads that had pods on the node when it was cordoned. Not restored from the journal.
     var workloadsToRecover: [String: Set<WorkloadID>] = [:]
-    /// The time since which each workload has had too few healthy pods. Updated whenever the run tries to start a
-    /// node's maintenance before its planned wave. Not restored from the journal.
+    /// For each workload with too few healthy pods: the time when the run first noticed that. Updated whenever the run
+    /// tries to start a node's maintenance before its planned wave. Not restored from the journal.
     var shortfallSince: [WorkloadID: Instant] = [:]
-    /// The time since which all drains have been stuck, because PDBs wait for a pod that fits on no schedulable node.
-    /// `deadlockUncordons` counts how often the run has uncordoned a node to make room for such a pod. Neither is
-    /// restored from the journal.
+    /// The time when the drains became deadlocked. In a deadlock, PDBs block all drains until a Pending pod starts, but
+    /// no schedulable node has room for that pod. `deadlockUncordons` counts how often the run has uncordoned a node to
+    /// make room. Neither property is restored from the journal.
     var blockedSince: Instant?
     var deadlockUncordons = 0
     /// The estimated replica counts of workloads whose controller objects Evenkeel does not read, such as a CloneSet.
@@ -111,8 +112,8 @@ package struct RunStateMachine: Sendable {
     var notReadySince: [String: Instant] = [:]
     /// Tracks the maintained nodes that have not started a pod yet. Partly restored from the journal.
     var podChecks = PodStartTracker()
-    /// The nodes that this run has cordoned, and for which the watch on the cluster has confirmed the cordon. Not
-    /// restored from the journal.
+    /// The nodes whose cordon by this run has already appeared in the watch on the cluster. Not restored from the
+    /// journal.
     var confirmedCordons: Set<String> = []
     /// The nodes that the run had cordoned before it was resumed or aborted. A user may have changed these cordons in
     /// the meantime. So the run checks them in the next snapshot of the cluster, and then clears this set. Derived from
@@ -169,9 +170,9 @@ package struct RunStateMachine: Sendable {
         return decide()
     }
 
-    /// Starts a pause before the next check on the live cluster that nodes are safe to drain. The pause is four times
-    /// as long as the last check took. On a large cluster a check takes seconds, and without a pause Evenkeel would use
-    /// the CPU all the time.
+    /// Starts a pause between two checks of whether nodes are safe to drain. The pause is four times as long as the
+    /// last check took. On a large cluster a check takes seconds. Without a pause, Evenkeel would use the CPU all the
+    /// time.
     mutating func startProofCooldown() { proofCooldownEnd = now + now.since(proofRequestedAt) * 4 }
 
     /// Updates the state for an input, but does not compute the next actions. Use this method if more inputs are
@@ -227,8 +228,8 @@ package struct RunStateMachine: Sendable {
     /// so it may be ahead of the wall clock.
     var wallTime: Instant { now + (.zero - spec.windows.clockOffset) }
 
-    /// The next time at which a Ready pod has been Ready for its `minReadySeconds`, and so becomes available. The time
-    /// is converted to the run's internal clock, which may be ahead of the wall clock.
+    /// The next time when a pod becomes available, because it has been Ready for its `minReadySeconds`. The time is
+    /// converted to the run's internal clock, which may be ahead of the wall clock.
     var nextAvailability: Instant? { cluster?.nextAvailability.map { $0 + spec.windows.clockOffset } }
 
     /// The current wave. Nil when all waves are done.
@@ -261,8 +262,8 @@ package struct RunStateMachine: Sendable {
         idleUntil = now
     }
 
-    /// The current wave, with only those nodes for which Evenkeel must still check on the live cluster that a drain is
-    /// safe.
+    /// The current wave, reduced to the nodes that still need a safety check. The check tests on the live cluster
+    /// whether the nodes can be drained now.
     package var waveToProve: Wave? {
         guard var wave else { return nil }
         wave.nodes = wave.nodes.filter { nodes[$0]?.phase == .pending || nodes[$0]?.needsProof == true }
@@ -282,7 +283,8 @@ package struct RunStateMachine: Sendable {
 /// A summary of all nodes of a run. It is cached until a node makes progress, so that a decision in a large run does
 /// not scan all nodes.
 package struct NodeProgressCounts: Sendable {
-    /// The nodes of the current wave, except those that are maintained and whose workloads are healthy again.
+    /// The nodes of the current wave that have not recovered yet. A node has recovered when it is maintained and its
+    /// workloads are healthy again.
     package var unrecovered: [String]
     /// The number of nodes that are cordoned, or about to be.
     package var unavailable: Int

@@ -4,7 +4,7 @@ package import ClusterModel
 ///
 /// Daylight saving never makes a window longer than the user intended. When clocks are put back, a local time can occur
 /// twice. A start time then means the second occurrence, and an end time means the first. When clocks are put forward,
-/// a skipped time counts as the moment of the jump.
+/// some local times do not exist. If clocks jump from 02:00 to 03:00, for example, 02:30 means 03:00.
 package struct MaintenanceWindow: Hashable, Sendable {
     /// The days of the week, where 0 is Sunday.
     package var days: Set<Int>

@@ -1,6 +1,6 @@
 package import ClusterModel
 
-/// A time zone as a table of its UTC offsets in seconds, each with the time from which it applies.
+/// A time zone as a table of its UTC offsets, in seconds. Each entry also says when its offset takes effect.
 package struct TimeZoneTable: Hashable, Sendable {
     package struct OffsetChange: Hashable, Sendable {
         package var from: Instant
@@ -63,8 +63,8 @@ package struct TimeZoneTable: Hashable, Sendable {
             .filter { self.local(at: $0) == local }.sorted()
     }
 
-    /// Converts a local time to an instant. If daylight saving repeats that local time, returns its second occurrence.
-    /// So after the returned instant, the local time is never earlier than `local` again.
+    /// Converts a local time to an instant. Daylight saving can make a local time occur twice; the result is then the
+    /// second occurrence. So after the result, the clocks never go back to a time before `local`.
     func lastInstant(atLocal local: Int64) -> Instant {
         moments(ofLocal: local).last ?? leap(over: local)
     }
@@ -74,7 +74,8 @@ package struct TimeZoneTable: Hashable, Sendable {
         moments(ofLocal: local).first ?? leap(over: local)
     }
 
-    /// Returns the instant at which the clocks jump over a local time that does not exist.
+    /// Handles a local time that daylight saving skips. Returns the instant when the clocks are put forward over that
+    /// time.
     private func leap(over local: Int64) -> Instant {
         let jump = zip(shifts, shifts.dropFirst()).first { before, after in
             let seconds = after.from.milliseconds.floored(by: 1000)

@@ -16,8 +16,8 @@ package struct WaveToWindowAssignment: Hashable, Sendable {
     /// Assigns each wave to a maintenance window in which it can finish.
     ///
     /// - Parameters:
-    ///   - waves: for each wave, its maximum duration (`time`). `soak` is how long the run watches the cluster after
-    ///     that wave, before the next wave starts.
+    ///   - waves: the waves, in order. The field `time` is a wave's maximum duration. The field `soak` is how long the
+    ///     run watches the cluster afterwards, before the next wave starts.
     ///   - now: the start of the run.
     package init(
         _ schedule: MaintenanceWindowSchedule,

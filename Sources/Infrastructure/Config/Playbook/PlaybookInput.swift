@@ -81,8 +81,9 @@ extension Playbook {
         return values
     }
 
-    /// Returns the values of the playbook's inputs, with relative file paths made absolute. An input counts as a path
-    /// if the local path of an upload starts with it, such as `DIR` in `${DIR}/kubelet`.
+    /// Returns the values of the playbook's inputs, with relative file paths made absolute. An input is a file path if
+    /// the source of an upload starts with that input. For example, the source `${DIR}/kubelet` makes the input `DIR` a
+    /// path.
     package func resolvingUploadPaths(_ provided: [String: String], _ absolute: (String) -> String) -> [String: String]
     {
         let uploads = stages.flatMap { $0.prepare + $0.steps }.flatMap(\.uploads)

@@ -32,8 +32,8 @@ struct PlaybookReader {
     /// True for an included file, which needs no `name`.
     let isIncluded: Bool
 
-    /// A stage (the steps for a set of node roles), with the YAML position of each entry of its `prepare` and `steps`.
-    /// Error messages use the positions.
+    /// The steps for a set of node roles, together with the position of each step in the YAML file. The positions cover
+    /// the lists `prepare` and `steps`, and are used in error messages.
     private typealias LocatedStepsForRoles = (stage: StepsForNodeRoles, places: [YAMLValueWithLocation])
 
     func read(_ text: String) throws(YAMLValidationError) -> Playbook {
@@ -147,7 +147,8 @@ struct PlaybookReader {
         let roles = stage.required("roles").flatMap(roles)
         let preflight = stage["preflight"].flatMap(reader.preflight) ?? []
         let prepare = stage["prepare"].flatMap(reader.preparations) ?? []
-        // A stage (the steps for a set of node roles) may omit the key `steps` if it has `preflight` or `prepare`.
+        // A stage of the playbook holds the steps for a set of node roles. It may omit the key `steps` if it has the
+        // key `preflight` or `prepare`.
         let steps =
             stage.has("prepare") || stage.has("preflight")
             ? stage["steps"].map(reader.steps) ?? [] : stage.required("steps").flatMap(reader.steps)

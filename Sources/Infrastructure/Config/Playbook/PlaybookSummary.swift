@@ -134,8 +134,8 @@ extension PlaybookSummary {
     }
 
     /// Formats one section of the playbook, such as its preparation steps. If several node roles have the same steps,
-    /// the steps appear once, with the names of all these roles. Returns no lines for a section that has a title but no
-    /// steps.
+    /// the steps appear once, with the names of all these roles. If a section with a title has no steps, the result is
+    /// empty.
     private func section(_ title: String?, _ steps: KeyPath<NodeRoleSteps, [Step]>, _ withScripts: Bool) -> [String] {
         if title != nil, roles.allSatisfy({ $0[keyPath: steps].isEmpty }) { return [] }
         var lines = title.map { ["", "\($0):"] } ?? []

@@ -42,14 +42,15 @@ package struct PolicyOption: Sendable {
     /// Applies the values from the command line to the policy, in order. For an on/off flag, the value is `true` or
     /// `false`. Throws `InvalidOptionValueError`.
     package let applyFlag: @Sendable (_ typed: [String], inout PolicySettings) throws -> Void
-    /// Returns the orchestrators, such as Kubernetes or Docker Swarm, on which this option works as it is set in the
-    /// given policy. Nil if it works on all of them, for example because the option is turned off.
+    /// Returns the orchestrators, such as Kubernetes or Docker Swarm, that support this option's value in the given
+    /// policy. Nil if all orchestrators support the value, for example because it turns the option off.
     package let supportedOrchestrators: @Sendable (PolicySettings) -> SupportedOrchestrators?
 
     /// Creates an option that stores the value of the YAML key `key` in `property`.
     ///
-    /// - Parameter only: set if only some orchestrators, such as Kubernetes, support the option. `systems` lists them.
-    ///   `unless` is the value that turns the option off, which every orchestrator accepts.
+    /// - Parameter only: Restricts the option to some orchestrators, such as Kubernetes. Nil means no restriction. The
+    ///   field `systems` lists those orchestrators. The field `unless` is the value that turns the option off; every
+    ///   orchestrator accepts this value.
     init<Value: Equatable & Sendable>(
         _ key: String,
         _ property: any WritableKeyPath<PolicySettings, Value> & Sendable,

@@ -28,8 +28,8 @@ package struct PolicySettings: Hashable, Sendable {
         }
     }
 
-    /// A small first wave of worker nodes that tests the playbook. Also says how long the run watches the cluster after
-    /// this wave, before the other waves start.
+    /// The settings for the canary wave: a small first wave of worker nodes that tests the playbook. After this wave,
+    /// the run watches the cluster for a set time. Then the other waves start.
     package struct Canary: Hashable, Sendable {
         package var nodes: Int
         package var soak: Duration
@@ -60,12 +60,13 @@ package struct PolicySettings: Hashable, Sendable {
         }
     }
 
-    /// The user's decision to accept a finding that would otherwise block the plan, such as a PDB that allows no
-    /// eviction. The decision has an expiry date. The planner, not the settings parser, checks that the named kind of
-    /// finding exists.
+    /// The user's decision to accept a finding, so that the finding does not block the plan. An example of such a
+    /// finding is a PDB that allows no eviction. The decision has an expiry date.
+    ///
+    /// The property `rule` names the kind of finding. The planner checks this name; the settings parser does not.
     package struct Waiver: Hashable, Sendable {
         package var rule: String
-        /// The object that the accepted finding is about: a node's name, or the `NAMESPACE/NAME` of a pod or PDB.
+        /// The object of the accepted finding: a node's name, or the `NAMESPACE/NAME` of a pod or PDB.
         package var subject: String
         /// When the user's acceptance of the finding expires. Either a date, which includes that whole day, or an RFC
         /// 3339 time.
@@ -94,24 +95,24 @@ package struct PolicySettings: Hashable, Sendable {
     package var jobs = JobPodDrainPolicy.evict
     /// The names of nodes to skip.
     package var skip: [String] = []
-    /// If true, nodes that still await maintenance get a `PreferNoSchedule` taint, so that evicted pods move to other
-    /// nodes.
+    /// If true, nodes that still await maintenance get a `PreferNoSchedule` taint. The taint steers evicted pods to
+    /// other nodes.
     package var steering = true
     /// If true, pods are moved from full nodes to emptier ones after the last node is maintained.
     package var rebalance = false
     /// If true, the replacement of a single-replica pod starts before the old pod stops, where that is safe.
     package var startFirst = false
-    /// If true, a pod's images are pulled on the node to which the pod will move, before the pod is evicted. This
-    /// shortens the downtime of workloads that are unavailable while their pod moves.
+    /// If true, a pod's images are pulled on the pod's next node before the eviction. The new pod then starts sooner,
+    /// which shortens the workload's downtime.
     package var pullImages = true
     package var waivers: [Waiver] = []
-    /// Once the maintenance of this many nodes has failed, the run starts no further node.
+    /// When this many nodes have failed their maintenance, the run starts maintenance on no more nodes.
     package var maxFailures = 1
     package var onFailure = NodeFailureAction.hold
     package var onDrift = ClusterDriftAction.replan
     package var pace = NextWaveStartMode.eager
-    /// How many extra nodes may be drained while the maximum number of nodes (`maxOut`) is already in maintenance. The
-    /// extra nodes are then ready when their turn comes. Nil for none.
+    /// How many extra nodes may be drained in advance, beyond the limit `maxOut`. The maintenance of such a node can
+    /// then start as soon as another node is finished. Nil for none.
     package var drainAhead: CountOrPercent?
     /// The maximum number of concurrent evictions on all nodes together. Nil sets no limit.
     package var podsAtOnce: Int?
@@ -121,8 +122,8 @@ package struct PolicySettings: Hashable, Sendable {
     package enum NextWaveStartMode: String, CaseIterable, Hashable, Sendable {
         /// A wave starts when the previous wave is done.
         case wave
-        /// A node does not wait for the previous wave. It starts as soon as Evenkeel has verified that it can be
-        /// drained in addition to the nodes that are already out of service.
+        /// A node does not wait for the end of the previous wave. Evenkeel checks whether the node can be drained while
+        /// other nodes are still out of service. As soon as this check passes, the node's maintenance starts.
         case eager
     }
 
@@ -138,7 +139,8 @@ package struct PolicySettings: Hashable, Sendable {
     package enum NodeFailureAction: String, CaseIterable, Hashable, Sendable {
         /// The node stays cordoned, so that the user can inspect it.
         case hold
-        /// If every executed step has an `undo` script, the steps are undone and the node returns to service.
+        /// The executed playbook steps are undone, and the node returns to service. This requires an `undo` script for
+        /// every executed step.
         case undo
     }
 

@@ -45,8 +45,8 @@ extension PolicyValueParser<PolicySettings.DefaultDisruptionBudget> {
 }
 
 extension PolicyValueParser<[PolicySettings.PoolMaxUnavailableSetting]> {
-    /// Parses the limits for node pools: how many nodes with a certain label may be out of service at once. A limit
-    /// from the command line replaces the limit with the same label selector in the settings file.
+    /// Parses the limits for node pools. Each limit says how many nodes with a certain label may be out of service at
+    /// once. If the command line and the settings file use the same label selector, the command line wins.
     static let pools = Self(
         form: .values,
         read: { $0.items(of: "pools with `label` and `maxOut`")?.compactMap(pool(at:)) },
@@ -80,8 +80,9 @@ extension PolicyValueParser<[PolicySettings.PoolMaxUnavailableSetting]> {
 }
 
 extension PolicyValueParser<PolicySettings.Canary?> {
-    /// Parses the setting for the canary wave, a small first wave that tests the playbook. On the command line, the
-    /// value is `none`, a number of nodes, or both a number and a waiting time, such as `1:5m`.
+    /// Parses the setting for the canary wave, a small first wave that tests the playbook. The command line accepts
+    /// `none`, `N` or `N:DURATION`. For example, `1:5m` means: maintain one node, then watch the cluster for five
+    /// minutes.
     static let canary = Self(
         read: { node in
             guard let keys = node.mapping(keys: SettingsSection.canary.keys) else { return nil }

@@ -25,9 +25,9 @@ extension PolicyValueParser {
         self.init(form: form, read: read, parse: { texts, _ in try texts.last.map(typed) })
     }
 
-    /// The same parser for an optional value.
+    /// Returns the same parser for an optional value.
     ///
-    /// - Parameter orNone: if true, the settings accept the word `none` for no value.
+    /// - Parameter orNone: if true, the user may write `none` in the settings to mean no value.
     func optional(orNone: Bool = false) -> PolicyValueParser<Value?> {
         PolicyValueParser<Value?>(
             form: form,

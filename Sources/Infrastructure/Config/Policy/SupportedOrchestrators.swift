@@ -4,8 +4,8 @@ package enum NonKubernetesOrchestrator: Hashable, CaseIterable, Sendable {
     case ecs
 }
 
-/// The orchestrators, such as Kubernetes or Docker Swarm, on which a policy option has an effect. On other
-/// orchestrators, the option is rejected instead of silently ignored.
+/// The orchestrators that support a policy option, such as Kubernetes or Docker Swarm. With any other orchestrator,
+/// Evenkeel rejects the option instead of silently ignoring it.
 package struct SupportedOrchestrators: Sendable {
     /// The names of the supported orchestrators for error messages, such as "Kubernetes and Docker Swarm".
     package var name: String
@@ -19,7 +19,8 @@ package struct SupportedOrchestrators: Sendable {
         name: "a kubeconfig",
         unsupported: Set(NonKubernetesOrchestrator.allCases)
     )
-    /// For options about Job pods. Docker Compose and ECS are excluded, because they have no workloads like Jobs.
+    /// The orchestrators that support options about Job pods. Docker Compose and ECS are excluded, because they have
+    /// nothing like Jobs.
     static let withJobs = SupportedOrchestrators(name: "Kubernetes and Docker Swarm", unsupported: [.compose, .ecs])
     static let withZones = SupportedOrchestrators(name: "hosts with zones", unsupported: [.compose])
 }

@@ -7,7 +7,8 @@ package struct AvailabilityProbeSettings: Hashable, Sendable {
         case tcp(host: String, port: Int)
         /// The command exits with 0. It runs in `/bin/sh`.
         case command(String)
-        /// Every value of the query is at least `atLeast`. Prometheus is queried when a report is created.
+        /// The workload is available if every value of the query result is at least `atLeast`. Evenkeel runs this
+        /// Prometheus query when it creates a report.
         case prometheus(query: String, server: String, atLeast: Double)
         /// The cluster's API server reports that it is ready.
         case api
@@ -29,7 +30,8 @@ package struct AvailabilityProbeSettings: Hashable, Sendable {
     package var interval: Duration
     /// The timeout for one check. A check that takes longer counts as failed.
     package var timeout: Duration
-    /// The node through which the probe runs, over SSH. Nil to run the probe from the computer that runs Evenkeel.
+    /// The node that sends the probe's requests. Evenkeel reaches this node over SSH. If nil, the computer that runs
+    /// Evenkeel sends the requests.
     package var via: String?
 
     package init(

@@ -1,4 +1,4 @@
-/// The settings for Docker Compose: hosts that each run the same projects on their own Docker engine.
+/// The settings for Docker Compose hosts. Each host runs the same Compose projects on its own Docker engine.
 package struct ComposeSettings: Hashable, Sendable {
     /// Each host is written as `[USER@]HOST[:PORT]`.
     package var hosts: [String]
@@ -18,8 +18,8 @@ package struct LoadBalancerSettings: Hashable, Sendable {
     /// A script that exits with 0 when the load balancer has no open connections to the host. If nil, Evenkeel does not
     /// wait for the connections to end.
     package var idleCheckScript: String?
-    /// A script that stops all traffic to the host, including that of users with a sticky session. It runs once the
-    /// host has no open connections. Nil if `drainScript` already stops that traffic.
+    /// A script that stops all traffic to the host, even from users with a sticky session. The script runs when the
+    /// host has no more open connections. Nil if `drainScript` already stops all traffic.
     package var disableScript: String?
     /// Sends traffic to the host again.
     package var enableScript: String
@@ -40,8 +40,8 @@ package struct LoadBalancerSettings: Hashable, Sendable {
 
     /// Creates the scripts for HAProxy's runtime API (management.txt, section 9.3).
     ///
-    /// A server in the state `drain` still gets users whose cookie or stick table names it. A server in `maint` gets no
-    /// traffic.
+    /// In the state `drain`, a server still gets users with a sticky session (by cookie or stick table). In the state
+    /// `maint`, a server gets no traffic.
     ///
     /// - Parameters:
     ///   - socket: HAProxy's stats socket, with `level admin`.
@@ -60,7 +60,8 @@ package struct LoadBalancerSettings: Hashable, Sendable {
             }.joined(separator: "\n")
         }
         let names = servers.map { "\"\($0)\"" }.joined(separator: " ")
-        // The fifth column of `show stat` is the number of open sessions.
+        // This script checks that the host has no open sessions in HAProxy. The fifth column of `show stat` is the
+        // number of open sessions.
         let idle = """
             open=$(echo 'show stat' | \(socat)) || exit 1
             for server in \(names); do

@@ -2,10 +2,10 @@
 package struct DeadMachineSettings: Hashable, Sendable {
     /// A command that exits with 0 only if the machine of `$NODE` is powered off.
     package var offCheck: String
-    /// How long a node's kubelet must be silent before Evenkeel runs `offCheck` to find out whether the node is powered
-    /// off.
+    /// How long a node's kubelet must be silent. After this time, Evenkeel runs `offCheck` to find out whether the node
+    /// is powered off.
     package var after: Duration = .seconds(600)
-    /// The maximum number of powered-off nodes from which Evenkeel removes the pods within 24 hours.
+    /// Evenkeel removes the pods from at most this many powered-off nodes in 24 hours.
     package var perDay = 1
 
     package init(offCheck: String) { self.offCheck = offCheck }

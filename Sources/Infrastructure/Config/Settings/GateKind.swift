@@ -15,8 +15,8 @@ extension HealthGateSettings {
         case workloads
         /// A person has approved by creating this file.
         case approval(file: String)
-        /// The SLO `name` uses up its error budget slowly enough: the burn rate is less than `below`. `over` is the
-        /// period in which the rate is measured, such as the last hour.
+        /// The SLO `name` uses up its error budget slowly enough: the burn rate is less than the limit `below`. The
+        /// rate is measured over the period `over`, such as the last hour.
         case objective(name: String, below: Double, over: Duration)
     }
 }
@@ -27,8 +27,8 @@ extension HealthGateSettingsReader {
         "http", "tcp", "prometheus", "command", "controlPlane", "workloads", "approval", "objective",
     ]
 
-    /// The YAML keys that are valid only for some kinds of health check under `gates`. Maps each key to the kinds of
-    /// check that accept it.
+    /// For each YAML key, the kinds of health check that accept the key. For example, only a `prometheus` check accepts
+    /// `server`. Keys that are valid for all checks are not listed.
     private static let kindsByKey = [
         "server": ["prometheus"], "below": ["prometheus", "objective"], "above": ["prometheus"],
         "over": ["objective"], "via": ["http", "tcp", "command"],

@@ -1,6 +1,6 @@
 /// A health condition that must be true before a run continues.
 package struct HealthGateSettings: Hashable, Sendable {
-    /// The point in a run at which a gate (a health check that must pass) is checked.
+    /// When a run performs a health check from the `gates` section of the settings.
     package enum TimeOfCheck: String, CaseIterable, Hashable, Sendable {
         /// The condition is checked before the first wave.
         case start = "campaign"
@@ -16,8 +16,8 @@ package struct HealthGateSettings: Hashable, Sendable {
     /// Workbook (chapter 5).
     package static let defaultMaxBurnRate = 14.4
 
-    /// The setting `via` names the node from which a health check runs. This special value means the node that is about
-    /// to be uncordoned.
+    /// A special value for the setting `via`, which chooses the node that runs a health check. With this value, the
+    /// check runs on each maintained node, just before the node is uncordoned.
     package static let currentNodePlaceholder = "$NODE"
 
     package var name: String

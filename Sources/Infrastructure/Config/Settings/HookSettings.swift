@@ -4,7 +4,7 @@ package struct HookSettings: Hashable, Sendable {
         case started, waveStarted, waveFinished, nodeStarted, nodeFinished, nodeFailed, halted, aborted, finished
         /// `evenkeel maintain` needs a person's help to maintain a node or to continue.
         case blocked
-        /// A maintenance window has ended, and `evenkeel maintain` reports the result of its work in that window.
+        /// A maintenance window has ended. `evenkeel maintain` reports what it has done during the window.
         case windowEnded
         /// `evenkeel maintain` is alive. An external monitor can raise an alarm when these messages stop.
         case heartbeat

@@ -62,9 +62,11 @@ package struct NodeSSHSettings: Hashable, Sendable {
 }
 
 extension Settings {
-    /// Returns the SSH options for a node. Each option comes from the first entry under `nodes` in the settings that
-    /// matches the node and sets the option. Otherwise it comes from the general `ssh` section. Options that are set in
-    /// neither place stay nil.
+    /// Returns the SSH options for a node.
+    ///
+    /// For each option, the matching entries under `nodes` in the settings are searched in order. The first entry that
+    /// sets the option wins. If no entry sets the option, the general `ssh` section applies. If that section does not
+    /// set it either, the option stays nil.
     package func sshSettings(to nodeName: String, labels: Labels) -> NodeSSHSettings {
         let matching = nodes.filter { $0.match.matches(name: nodeName, labels: labels) }.map(\.ssh)
         func ifExplicit<Value>(_ key: String, _ value: Value) -> Value? { ssh.explicitKeys.contains(key) ? value : nil }

@@ -1,7 +1,7 @@
-/// The settings of `evenkeel agent`, which maintains a cluster that accepts no connections from outside. They say where
-/// the agent fetches its orders (signed instructions), and where it sends its reports.
+/// The settings of `evenkeel agent`. The agent maintains a cluster that accepts no connections from outside. These
+/// settings say where the agent fetches its signed instructions, and where it sends its reports.
 package struct RemoteAgentSettings: Hashable, Sendable {
-    /// The name of the location, such as a factory, at which this agent runs. The agent's reports carry this name.
+    /// The name of the agent's location, such as a factory. The agent's reports carry this name.
     package var site: String?
     /// Where the agent fetches its orders (signed instructions): a local folder, a Git URL, or a web folder URL that
     /// ends with a slash. Nil if the agent fetches no orders.

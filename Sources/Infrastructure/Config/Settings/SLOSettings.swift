@@ -5,8 +5,8 @@ package struct SLOSettings: Hashable, Sendable {
     package enum PlannedDowntimePolicy: String, CaseIterable, Hashable, Sendable {
         /// Planned downtime uses up the error budget.
         case counted
-        /// Planned downtime does not use up the error budget. It is subtracted from the downtime, and also from the
-        /// total measured time.
+        /// Planned downtime does not use up the error budget. The availability is computed as if that period had not
+        /// been measured.
         case excluded
     }
 

@@ -32,7 +32,7 @@ enum ScheduledMaintenanceSettingsReader {
         for input in keys["inputs"]?.mapping(of: "the playbook's inputs")?.entries ?? [] {
             entry.inputs[input.name] = input.value.singleLine("a value")
         }
-        // Parse the selector only to report a syntax error early. The entry stores the selector's original text.
+        // Parse the label selector only to report a syntax error early. Then store the selector as the user wrote it.
         entry.selector = keys["selector"].flatMap { $0.selector() == nil ? nil : $0.scalarText }
         entry.windows = keys["windows"]?.items(of: "windows")?.compactMap { $0.window() } ?? []
         entry.maxOut = keys["maxOut"].flatMap { $0.countOrPercent(zeroMeans: "no node could ever leave service") }

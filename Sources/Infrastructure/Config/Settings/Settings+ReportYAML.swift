@@ -21,8 +21,7 @@ extension Settings {
     }
 
     /// The availability objectives (SLOs) and the report settings, as the text of a separate YAML file. Evenkeel stores
-    /// this file together with the availability data that it records. Nil if there are no objectives and no report
-    /// settings.
+    /// this file next to the recorded availability data. Nil if there are no objectives and no report settings.
     package var reportSettingsYAML: String? {
         if objectives.isEmpty, report == ReportSettings() { return nil }
         let document = ReportSettingsDocument(

@@ -9,8 +9,8 @@ package struct Settings: Hashable, Sendable {
     /// The load balancer in front of the hosts. Evenkeel takes each host out of it for the host's maintenance. Nil if
     /// Evenkeel controls no load balancer.
     package var balancer: LoadBalancerSettings?
-    /// A file with additional CA certificates. They are used for the HTTPS servers of probes, health checks (`gates`),
-    /// hooks and Prometheus.
+    /// A file with additional CA certificates. Evenkeel trusts these CAs in HTTPS requests for probes, health checks
+    /// (`gates`), notifications (`hooks`) and Prometheus.
     package var ca: String?
     /// A private file with `NAME=VALUE` lines for the secret inputs of playbooks.
     package var secrets: String?
@@ -31,8 +31,8 @@ package struct Settings: Hashable, Sendable {
     package var report: ReportSettings
     /// The probes that check workloads from outside.
     package var probes: [AvailabilityProbeSettings]
-    /// The settings of `evenkeel agent`. The agent fetches and executes signed instructions (orders), for a cluster
-    /// that accepts no connections from outside.
+    /// The settings of `evenkeel agent`. The agent maintains a cluster that accepts no connections from outside. It
+    /// fetches signed instructions, called orders, and executes them.
     package var orders: RemoteAgentSettings
     /// The scheduled maintenances, which run unattended in each maintenance window.
     package var maintenance: [ScheduledMaintenanceSettings] = []
@@ -116,15 +116,15 @@ package struct DatabaseSwitchoverSettings: Hashable, Sendable {
 package struct KubernetesSettings: Hashable, Sendable {
     /// The path of the kubeconfig file. If nil, `$KUBECONFIG` or `~/.kube/config` is used.
     ///
-    /// If the API is reached over SSH through nodes (`via`), the file is read on those nodes instead. In that case, nil
-    /// means that the usual kubeconfig paths on the nodes are tried.
+    /// The setting `via` can name nodes that Evenkeel logs in to over SSH, to reach the API. Evenkeel then reads the
+    /// kubeconfig file on those nodes. If the path is nil, it tries the usual kubeconfig paths on the nodes.
     package var kubeconfig: String?
     /// The kubeconfig context to use. Nil for the kubeconfig's current context.
     package var context: String?
     /// URLs of API servers to use instead of the kubeconfig's. If one does not answer, the next is tried.
     package var endpoints: [String]
-    /// Nodes through which the API is reached over SSH, each as `[USER@]NODE[:PORT]`. If one does not answer, the next
-    /// is tried.
+    /// Evenkeel logs in to one of these nodes over SSH, and reaches the API from that node. Each is written as
+    /// `[USER@]NODE[:PORT]`. If a node does not answer, the next is tried.
     package var via: [String]
     /// The sustained rate limit for API requests. `burst` is the number of requests that may be sent at once after an
     /// idle period.
@@ -149,8 +149,8 @@ package struct KubernetesSettings: Hashable, Sendable {
 
 /// How to reach a Docker Swarm. If any value is set, the cluster is a Swarm.
 package struct SwarmSettings: Hashable, Sendable {
-    /// Managers through which the API is reached over SSH, each as `[USER@]NODE[:PORT]`. If one does not answer, the
-    /// next is tried.
+    /// Evenkeel logs in to one of these Swarm managers over SSH to reach the Docker API. Each is written as
+    /// `[USER@]NODE[:PORT]`. If a manager does not answer, the next is tried.
     package var via: [String]
     /// The local Docker socket, if the computer that runs Evenkeel is a Swarm manager.
     package var socket: String?
@@ -165,7 +165,7 @@ package struct SwarmSettings: Hashable, Sendable {
 
 /// How to reach the nodes.
 package struct SSHSettings: Hashable, Sendable {
-    /// How a script becomes root.
+    /// How a script gets root privileges on a node.
     package enum PrivilegeEscalation: String, CaseIterable, Hashable, Sendable {
         case sudo
         case none
@@ -183,15 +183,15 @@ package struct SSHSettings: Hashable, Sendable {
     package var acceptNewHostKeys = false
     /// The jump hosts, first to last, each as `[USER@]HOST[:PORT]`.
     package var jump: [String] = []
-    /// How a script becomes root. Ignored if the login user is root.
+    /// How a script gets root privileges on a node. Ignored if the login user is root.
     package var become = PrivilegeEscalation.sudo
     /// A private file with the sudo password. Nil if sudo needs no password.
     package var sudoPasswordFile: String?
     package var connectTimeout: Duration = .seconds(10)
     /// The user's SSH configuration file. It supplies the values that these settings leave out.
     package var config = "~/.ssh/config"
-    /// The keys that the user has written in the `ssh` section of the settings file. So the code can tell a value that
-    /// the user chose from a default.
+    /// The keys that the user has written in the `ssh` section of the settings file. The other SSH settings only have
+    /// their default values.
     package var explicitKeys: Set<String> = []
 
     package init() {}

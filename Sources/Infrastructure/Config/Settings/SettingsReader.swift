@@ -18,9 +18,9 @@ private enum SettingsReader {
         guard let document = root.mapping(keys: SettingsSection.document.keys) else { return .default }
         let objectiveEntries = document["objectives"]?.items(of: "entries with `workload` and `availability`") ?? []
         let objectives = objectiveEntries.compactMap(SLOSettingsReader.entry)
-        // The health checks under `gates` can refer to availability objectives (SLOs) by name. If an objective is
-        // invalid, use nil, so that these references are not checked. Otherwise each reference to the invalid objective
-        // would cause a second error.
+        // A health check under `gates` can refer to an availability objective (SLO) by name. An invalid objective is
+        // missing from `objectives`, so each reference to it would cause a second error. To avoid these errors, set
+        // `names` to nil, which turns off the check of the references.
         let names = objectives.count == objectiveEntries.count ? objectives.map(\.name) : nil
         let kubernetes =
             section(document, .kubernetes).map(KubernetesSettingsReader.kubernetes) ?? KubernetesSettings()

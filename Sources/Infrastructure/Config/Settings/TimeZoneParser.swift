@@ -4,8 +4,8 @@ package import Foundation
 package enum TimeZoneParser {
     package static let formatHint = "write it as `Europe/London`, `Asia/Seoul` or `UTC`"
 
-    /// The time zone with this name. Nil if the name is unknown or an abbreviation, which may be ambiguous: IST is
-    /// India, Ireland and Israel.
+    /// Returns the time zone with this name. Nil if the name is unknown or is an abbreviation. Abbreviations can be
+    /// ambiguous: IST is used in India, Ireland and Israel.
     package static func zone(_ name: String) -> TimeZone? {
         let isShort = TimeZone.abbreviationDictionary[name.uppercased()] != nil && !["UTC", "GMT"].contains(name)
         return isShort ? nil : TimeZone(identifier: name)

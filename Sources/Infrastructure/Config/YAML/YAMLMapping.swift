@@ -32,8 +32,9 @@ struct YAMLMapping {
 }
 
 extension YAMLValueWithLocation {
-    /// If a mapping has more unknown keys than this, the user has probably passed the wrong file. One error then says
-    /// so, instead of one error for each key. Misspellings of known keys are not counted.
+    /// If a mapping has more unknown keys than this, the user has probably passed the wrong file. The parser then
+    /// reports one error about the file, instead of one error for each key. A misspelled known key does not count
+    /// toward this limit.
     private static let maxUnknownKeys = 3
 
     /// Reads a mapping that allows only these keys. Other keys are reported and dropped.

@@ -1,7 +1,7 @@
 import CLibSSH2
 import NIOCore
 
-/// Runs one remote command in an SSH channel. The job waits for a free channel, runs the command, and frees the
+/// Runs one remote command in an SSH channel. This operation waits for a free channel, runs the command, and frees the
 /// channel. Use it only on the SSH session's event loop.
 final class RemoteCommandOperation: SSHChannelOperation {
     let id: UInt64
@@ -33,7 +33,8 @@ final class RemoteCommandOperation: SSHChannelOperation {
     var isFinished: Bool { promise == nil }
     func fail(_ error: any Error) { complete(.failure(error)) }
 
-    /// Passes the result to the caller, once. The channel may still have to be closed.
+    /// Passes the command's result to the caller. Only the first call has an effect. The SSH channel may still be open
+    /// afterwards.
     private func complete(_ outcome: Result<SSHCommandResult, any Error>) {
         promise?.completeWith(outcome)
         promise = nil
@@ -72,9 +73,9 @@ final class RemoteCommandOperation: SSHChannelOperation {
             // If the command has no input, send EOF now, without waiting for the reply to the `exec` request. The
             // server can then handle both messages at once.
             //
-            // The EOF cannot reach the server before the request, because the request is never left half sent. An SSH
-            // key exchange may delay the request, but then it delays the EOF too. The exchange cannot finish between
-            // the two calls, because it needs more data from the server.
+            // The EOF cannot overtake the request, because the request is never left half sent. An SSH key exchange may
+            // delay the request. That exchange needs more data from the server, so it is still in progress here and
+            // delays the EOF too.
             if input.readableBytes == 0 { endInput(of: channel) }
             return .wouldBlock
         case .done:
@@ -144,9 +145,11 @@ final class RemoteCommandOperation: SSHChannelOperation {
 
     func dispose() -> Bool { stage.dispose() }
 
-    /// Hands over the closed channel, so that the SSH session can keep it for answering keepalive requests. Returns nil
-    /// if the channel has received a lot of data. In that case, libssh2 might still send a flow-control message for the
-    /// closed channel.
+    /// Hands the closed channel over to the SSH session. The session needs a channel to read from, so that libssh2
+    /// answers keepalive requests.
+    ///
+    /// Returns nil if the channel has received a lot of data. libssh2 might then send a flow-control message for the
+    /// channel, although the channel is closed.
     func takeClosedChannel() -> (any SSHSessionChannel)? {
         guard receivedBytes < 262_144, case .closing(let channel) = stage, channel.isAtEnd,
             case .done = channel.waitUntilClosed(), case .done = channel.close()

@@ -39,8 +39,8 @@ package struct ResolvedSSHHost: Sendable {
     package var connectTimeout: Duration?
     /// The local address to connect from.
     package var bindAddress: String?
-    /// Warnings about options that change how the `ssh` program connects, but that Evenkeel ignores. Each warning names
-    /// the file and the line.
+    /// Warnings about SSH options that Evenkeel ignores. These options would change how the `ssh` program connects.
+    /// Each warning names the file and the line.
     package var unsupportedOptions: [String] = []
     var tokens: SSHConfigPercentTokens
 }
@@ -88,8 +88,8 @@ extension ResolvedSSHHost.Proxy {
 }
 
 extension SSHConfigSystemAccess {
-    /// True if the installed `ssh` includes the jump host in its connection hash (the `%C` token). OpenSSH does so
-    /// since version 9.6.
+    /// True if the installed `ssh` includes the jump host in the `%C` token, a hash that identifies a connection.
+    /// OpenSSH does so since version 9.6.
     var hashesJump: Bool {
         guard let version = version(), let start = version.firstRange(of: "OpenSSH_") else { return true }
         let numbers = version[start.upperBound...].split { !$0.isNumber }.prefix(2).compactMap { Int($0) }

@@ -43,8 +43,8 @@ extension SSHConfig {
         return result
     }
 
-    /// Resolves the last host of a `ProxyJump` list. That host is reached through the earlier hosts of the list. If
-    /// there are none, the host's own proxy settings apply.
+    /// Resolves the last host of a `ProxyJump` list. The last host is reached through the earlier hosts of the list. If
+    /// the list has only one host, the proxy settings of that host apply.
     private func lastJumpHost(of list: String) throws(SSHConfigError) -> ResolvedSSHHost {
         guard let server = SSHJumpHost.parseList(list)?.last else {
             throw SSHConfigError(location: nil, text: "ProxyJump \(list): is no server: write it as [USER@]HOST[:PORT]")

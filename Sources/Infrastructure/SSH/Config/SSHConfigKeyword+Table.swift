@@ -70,7 +70,7 @@ extension SSHConfigValueType {
         "smartcarddevice",
     ]
 
-    /// Evenkeel warns about SSH options that it does not support. These values turn such an option off, so they cause
-    /// no warning.
+    /// Values that turn an SSH option off. Evenkeel normally warns about an unsupported option, but not if the option
+    /// has one of these values.
     static let neutralValues: Set<String> = ["any", "no", "none", "false"]
 }

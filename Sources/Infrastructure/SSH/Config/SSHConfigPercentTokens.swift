@@ -14,10 +14,10 @@ struct SSHConfigPercentTokens: Sendable, Equatable {
     var localHostName: String
     /// The last server of `ProxyJump`; empty for none.
     var jump = ""
-    /// True if the installed `ssh` includes the jump host in its connection hash (the `%C` token).
+    /// True if the installed `ssh` includes the jump host in the `%C` token, a hash that identifies a connection.
     var hashesJump = true
 
-    /// Selects the tokens that an option allows.
+    /// Which tokens, such as `%h`, are allowed in the value of an SSH option.
     enum AllowedTokens {
         /// All tokens are allowed. Used for file paths and for the commands of `Match exec`.
         case all

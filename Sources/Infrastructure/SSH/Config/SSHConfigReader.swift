@@ -64,7 +64,7 @@ struct SSHConfigReader {
             }
         case "include":
             // Since OpenSSH 9.9, the name of an included file may contain tokens such as `%h`, or variables. Such a
-            // file can be read only when the server is known. All other files are read now.
+            // file is read later, when Evenkeel knows which server to connect to. All other files are read now.
             guard words.contains(where: { $0.contains("%") || $0.contains("${") }) else {
                 return .include(try include(words, location, depth))
             }
@@ -100,8 +100,9 @@ struct SSHConfigReader {
         case .line: return .set(SSHConfigSetting(keyword: keyword, values: [text], location: location))
         case .servers:
             let list = text.split(separator: "#", omittingEmptySubsequences: false)[0].trimmed
-            // Ignore spaces when validating the list of jump hosts. `ssh` also accepts a file with such a space, and
-            // treats the space as part of the host name. `ssh` fails only when it has to connect to that jump host.
+            // Ignore spaces when validating the list of jump hosts. `ssh` does not reject a configuration file for a
+            // space in this list either. `ssh` treats the space as part of a host name, and fails only when it connects
+            // to that host.
             guard SSHJumpHost.parseList(list.filter { !$0.isWhitespace }) != nil else {
                 throw SSHConfigError(location: location, text: "proxyjump takes [USER@]HOST[:PORT],…, not `\(list)`")
             }

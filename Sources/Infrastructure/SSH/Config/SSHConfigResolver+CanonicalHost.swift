@@ -35,7 +35,7 @@ extension SSHConfigResolver {
         values[.canonicalizePermittedCNAMEs] == nil ? host : followingCNAME(host, environment.canonicalName(host) ?? "")
     }
 
-    /// Returns `alias` if the configuration permits following this CNAME, otherwise `host`.
+    /// Returns `alias` if the SSH configuration allows replacing `host` with its DNS CNAME. Otherwise returns `host`.
     ///
     /// - Parameter alias: the canonical name that DNS gives for the host.
     private func followingCNAME(_ host: String, _ alias: String) -> String {

@@ -1,8 +1,8 @@
 /// Resolves the SSH options for one server. For each option, the first value that applies to the server wins. Key files
 /// and certificate files are the exception: all their values are collected.
 struct SSHConfigResolver {
-    /// A key file or a certificate file that the SSH configuration names. If the user's configuration and the system
-    /// configuration both name the same path, it counts as two files.
+    /// A key file or a certificate file from the SSH configuration. The same path may appear in both the user's
+    /// configuration and the system configuration. These two entries are not treated as duplicates.
     struct ReferencedFile: Hashable {
         let path: String
         let isUserConfig: Bool
@@ -11,8 +11,8 @@ struct SSHConfigResolver {
     let environment: SSHConfigSystemAccess
     /// The server's name as the user wrote it.
     let originalName: String
-    /// The server name that `Host` patterns are matched against. At first, this is the name that the user wrote. If the
-    /// files are applied a second time, it is the resolved host name or address.
+    /// The server name to compare with `Host` patterns. At first, this is the name that the user wrote. The
+    /// configuration files may be applied a second time, with the resolved host name or address.
     var name: String
     /// The server's final address, which `HostName` cannot change. Nil until it is known.
     var fixedHost: String?
@@ -31,8 +31,8 @@ struct SSHConfigResolver {
     private enum BlockState {
         case off
         case on
-        /// Evenkeel cannot evaluate the condition of this `Match` block. That is harmless unless a line of
-        /// the block would change a setting, so the error is thrown only in that case.
+        /// Evenkeel cannot evaluate the condition of this `Match` block. The error is thrown only if a line of the
+        /// block would change a setting. Otherwise the block does not matter.
         case undecidable(SSHConfigError)
 
         var isOff: Bool { if case .off = self { true } else { false } }
@@ -140,7 +140,8 @@ struct SSHConfigResolver {
         var state = outer
         for criterion in criteria {
             if case .final = criterion.kind, !isFinalPass { wantsFinalPass = true }
-            // Skip the remaining criteria after one fails, so that `Match exec` runs no needless command.
+            // One condition of the `Match` line is already false, so skip the remaining conditions. Then `Match exec`
+            // runs no needless command.
             guard !state.isOff else { continue }
             if let holds = try evaluate(criterion.kind) {
                 if holds == criterion.isNegated { state = .off }
@@ -188,7 +189,8 @@ struct SSHConfigResolver {
         return answers.contains(nil) ? nil : answers.contains(true)
     }
 
-    /// True if `value` matches the patterns. An empty `value` matches only if the pattern is empty too (`isEmpty`).
+    /// True if `value` matches the patterns. An empty `value` is a special case: it matches only an empty pattern. The
+    /// parameter `isEmpty` says whether the pattern is empty.
     private static func matches(_ value: String, _ patterns: SSHConfigPatternList, isEmpty: Bool) -> Bool {
         value.isEmpty ? isEmpty : patterns.matches(value)
     }
@@ -203,7 +205,7 @@ struct SSHConfigResolver {
         return configured == "default" ? "exec" : configured
     }
 
-    /// The values of tokens such as `%h`, from the lines read so far.
+    /// Returns the values of tokens such as `%h`, based on the configuration lines that were applied so far.
     private func tokens() throws(SSHConfigError) -> SSHConfigPercentTokens {
         let host = try host()
         return tokens(host: host, keyAlias: first(.hostKeyAlias) ?? host)
@@ -224,7 +226,7 @@ struct SSHConfigResolver {
     }
     var port: Int { first(.port).flatMap { Int($0) } ?? 22 }
 
-    /// The server's address, from the lines read so far.
+    /// Returns the server's address, based on the configuration lines that were applied so far.
     func host() throws(SSHConfigError) -> String {
         if let fixedHost { return fixedHost }
         guard let text = first(.hostName) else { return name }

@@ -88,7 +88,7 @@ package struct SSHConfigSystemAccess: Sendable {
         )
     }
 
-    /// A path with its leading `~` or `~USER` replaced.
+    /// Replaces a leading `~` or `~USER` in the path with the home directory.
     func expandingTilde(_ path: String) -> String {
         guard path.hasPrefix("~") else { return path }
         let user = path.dropFirst().prefix { $0 != "/" }

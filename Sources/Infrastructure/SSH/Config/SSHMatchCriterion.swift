@@ -4,8 +4,8 @@ struct SSHMatchCriterion: Sendable {
         case all
         /// `Match final`: makes `ssh` read the configuration files a second time, and matches only in that second pass.
         case final
-        /// `Match canonical`: matches only if the configuration files are read a second time. Unlike `final`, it does
-        /// not cause that second pass.
+        /// `Match canonical`: matches only when the configuration files are read a second time. Unlike `Match final`,
+        /// this condition does not request that second pass.
         case canonical
         case host(SSHConfigPatternList)
         case originalHost(SSHConfigPatternList)

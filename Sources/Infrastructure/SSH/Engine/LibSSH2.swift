@@ -17,10 +17,10 @@ enum LibSSH2 {
             "ssh-ed25519", "ecdsa-sha2-nistp256", "ecdsa-sha2-nistp384", "ecdsa-sha2-nistp521", "ssh-rsa",
         ]
 
-        /// Returns the algorithms of one kind, such as ciphers, that Evenkeel offers to a server, best first.
+        /// Returns the algorithms of one kind, such as ciphers, to offer to a server, best first.
         ///
         /// - Parameter listedTypes: the server's key types in `known_hosts`. These types are offered first, so that the
-        ///   server sends a key that `known_hosts` lists.
+        ///   server sends a key of a known type.
         static func algorithms(_ kind: SSHAlgorithmKind, listedTypes: [String]) -> [String] {
             switch kind {
             case .keyExchange:
@@ -55,7 +55,7 @@ enum LibSSH2 {
 /// The result of one non-blocking call on an SSH session.
 enum NonBlockingResult<Value> {
     case done(Value)
-    /// The call needs more bytes from the server. Repeat it when they arrive.
+    /// The call cannot finish until more bytes arrive from the server. Repeat the call when these bytes have arrived.
     case wouldBlock
     case failed(LibSSH2Error)
 }

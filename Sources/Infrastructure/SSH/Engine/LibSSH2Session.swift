@@ -11,16 +11,16 @@ final class LibSSH2Session: SSHChannelProvider {
     private let raw: OpaquePointer
     private let knownKeys: KnownHostKeyTypes
     private let hasNoFallback: Bool
-    /// True while a public-key login is in progress for which Evenkeel, not libssh2, provides the signature. The login
-    /// is waiting for the server or for that signature.
+    /// True while a public-key login is waiting for the server or for a signature. Used only for logins that Evenkeel
+    /// signs itself, instead of libssh2.
     private var isLoggingIn = false
 
     /// Creates a libssh2 session for one server.
     ///
     /// - Parameters:
-    ///   - knownKeys: the server's key types in `known_hosts`. These types are preferred.
-    ///   - hasNoFallback: true if Evenkeel cannot use the `ssh` program instead of libssh2. Normally Evenkeel switches
-    ///     to that program if libssh2 supports none of the key types in `knownKeys`.
+    ///   - knownKeys: the server's key types in `known_hosts`. These types are preferred. If libssh2 supports none of
+    ///     them, Evenkeel normally falls back to the `ssh` program.
+    ///   - hasNoFallback: true if Evenkeel cannot fall back to the `ssh` program.
     init(_ knownKeys: KnownHostKeyTypes, hasNoFallback: Bool = true) throws(SSHError) {
         guard LibSSH2.initResult == 0 else {
             throw .libraryUnavailable(reason: "initialisation failed, code \(LibSSH2.initResult)")
@@ -67,8 +67,8 @@ final class LibSSH2Session: SSHChannelProvider {
         libssh2_session_banner_get(raw).map { String(cString: $0).hasPrefix("SSH-") } ?? false
     }
 
-    /// Returns the kind of algorithm on which libssh2 and the server cannot agree, if any. Checks only once, after the
-    /// server has sent its algorithms.
+    /// Checks whether libssh2 and the server have a common algorithm of each kind, such as a common cipher. Returns the
+    /// mismatch, or nil if there is none. The check runs only once, after the server has sent its algorithms.
     func findAlgorithmMismatch() -> SSHAlgorithmMismatch? {
         guard let algorithms = buffers.handshakeParser?.algorithms else { return nil }
         buffers.handshakeParser = nil
@@ -103,8 +103,8 @@ final class LibSSH2Session: SSHChannelProvider {
         )
     }
 
-    /// Logs in with a public key, for which `signer` creates the signature. If the result is `.wouldBlock`, call this
-    /// method again with the same signer.
+    /// Logs in with a public key. `signer` creates the signature. If the result is `.wouldBlock`, call this method
+    /// again with the same signer.
     func authenticate(user: String, with signer: some LibSSH2Signer) -> NonBlockingResult<Void> {
         if !isLoggingIn {
             let banner = libssh2_session_banner_get(raw).map { String(cString: $0) } ?? ""

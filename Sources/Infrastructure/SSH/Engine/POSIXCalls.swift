@@ -13,10 +13,11 @@ enum POSIXCalls {
     /// `/dev/null` is enough.
     static let placeholderSocket: CInt = open("/dev/null", O_RDWR | O_NONBLOCK | O_CLOEXEC)
 
-    /// The callback through which libssh2 reads from the connection returns this code, negated, if no data has arrived
-    /// yet.
+    /// The error code for "no data has arrived yet". Evenkeel's read callback returns this code to libssh2 as a
+    /// negative number.
     static let wouldBlock = EAGAIN
-    /// The callbacks through which libssh2 reads and writes return this code, negated, if the connection is closed.
+    /// The error code for "the connection is closed". Evenkeel's read and write callbacks return this code to libssh2
+    /// as a negative number.
     static let connectionReset = ECONNRESET
     static let connectionRefused = ECONNREFUSED
     static let addressNotAvailable = EADDRNOTAVAIL
@@ -112,8 +113,8 @@ extension POSIXCalls {
         guard fsync(descriptor) == 0 || errno == EINVAL else { throw SystemCallError(code: errno) }
     }
 
-    /// Appends a line in one write. Adds a missing newline to the previous line first. A new file or folder is
-    /// accessible only to this user.
+    /// Appends a line to a file in one write. If the file does not end with a newline, adds one first. A new file or
+    /// folder is accessible only to this user.
     static func appendLine(_ line: String, toFile path: String) throws(SystemCallError) {
         func openFile() -> CInt { open(path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0o600) }
         var descriptor = openFile()

@@ -1,9 +1,9 @@
 import Foundation
 
-/// A folder in /tmp that only this user can access, for sockets and secret files.
+/// A folder in /tmp for sockets and secret files. Only this user can access the folder.
 ///
-/// /tmp is used because a socket path is limited to 107 bytes (unix(7)). For some users, the paths of their own folders
-/// are already longer than that.
+/// A socket path is limited to 107 bytes (unix(7)). A path in the user's own folders can exceed this limit, so /tmp is
+/// used.
 struct PrivateTempFolder: Sendable {
     private let folder: String
 

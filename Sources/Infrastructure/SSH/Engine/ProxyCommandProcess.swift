@@ -72,6 +72,7 @@ final class ProxyCommandProcess: Sendable {
         loop.scheduleTask(in: .milliseconds(50)) { self.wait(on: loop, polls: polls + 1) }
     }
 
-    /// How many polls, 50 ms apart, to wait after SIGHUP before sending SIGKILL.
+    /// After SIGHUP, Evenkeel checks every 50 ms whether the process has exited. After this many checks, Evenkeel sends
+    /// SIGKILL.
     private static let pollsBeforeKill = 40
 }

@@ -1,13 +1,13 @@
 import CLibSSH2
 
-/// A kind of algorithm on which libssh2 and an SSH server cannot agree.
+/// libssh2 and an SSH server have no common algorithm of one kind, for example no common cipher.
 package struct SSHAlgorithmMismatch: Sendable, Equatable {
     /// The kind of algorithm, such as "MAC".
     let kind: String
     /// The keyword of sshd_config(5) that configures this kind of algorithm.
     let keyword: String
-    /// The algorithms of this kind that the server offers. For host keys, only the types in `known_hosts` are listed,
-    /// if the server offers any of them.
+    /// The server's algorithms of this kind. Host key types are a special case. If some of the server's types are in
+    /// `known_hosts`, the list has only those types.
     let offered: [String]
     /// The algorithms that libssh2 supports.
     let supported: [String]
@@ -43,7 +43,8 @@ extension LibSSH2 {
         OfferedAlgorithms.algorithms(kind, listedTypes: listedTypes).filter(supported[kind, default: []].contains)
     }
 
-    /// Finds the first kind of algorithm on which libssh2 and a server cannot agree.
+    /// Compares the algorithms of libssh2 and a server. Returns the first kind without a common algorithm, such as the
+    /// ciphers.
     ///
     /// - Parameter known: the server's key types in `known_hosts`. If libssh2 supports none of these types, that is a
     ///   mismatch too. The server would send a key of another type, and `known_hosts` could not verify that key.
@@ -76,8 +77,8 @@ extension LibSSH2 {
         cipher.contains("-gcm@") || cipher.hasPrefix("chacha20-poly1305")
     }
 
-    /// Returns the server's algorithms of this kind that the client can choose from. For host keys, returns only the
-    /// types in `known_hosts`, if the server offers any of them.
+    /// Returns the server's algorithms of this kind. Host key types are a special case. If some of the server's types
+    /// are in `known_hosts`, returns only those types.
     private static func acceptableAlgorithms(
         of server: SSHServerAlgorithms,
         _ kind: SSHAlgorithmKind,

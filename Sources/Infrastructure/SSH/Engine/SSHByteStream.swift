@@ -26,7 +26,7 @@ final class SSHByteStream: SSHChannelOperation {
         case address(host: String, port: Int)
     }
 
-    /// The number of buffered outgoing bytes at which the writer should pause.
+    /// When this many outgoing bytes are buffered, the writer should pause.
     private static let highWaterMark = 1_048_576
 
     let id: UInt64
@@ -151,7 +151,7 @@ final class SSHByteStream: SSHChannelOperation {
         return .done
     }
 
-    /// Starts the remote command, if this stream leads to a command and not to a forwarded TCP port.
+    /// If this stream is for a remote command, starts the command. A forwarded TCP port needs no such start.
     private func start(in channel: any SSHSessionChannel) -> NonBlockingResult<Void> {
         switch destination {
         case .command(let line): channel.execute(line)

@@ -1,34 +1,37 @@
 import NIOCore
 
-/// A job is a remote command or a byte stream that uses one SSH channel. The jobs of a session open their channels one
-/// after another. Each job transfers data until it ends, and its channel is then freed.
+/// A remote command or a byte stream that uses one SSH channel. Such an operation is also called a job. The jobs of an
+/// SSH session open their channels one after another. Each job transfers data until it ends, and its channel is then
+/// freed.
 protocol SSHChannelOperation: AnyObject {
     var id: UInt64 { get }
-    /// True if sshd counts this job's channel against its `MaxSessions` limit (sshd_config(5)). That is the case for
-    /// commands, but not for forwarded TCP ports.
+    /// True for a remote command, false for a forwarded TCP port. sshd counts only the channels of commands toward its
+    /// `MaxSessions` limit (sshd_config(5)).
     var isSession: Bool { get }
     var stage: SSHChannelState { get }
-    /// True if the job's result is known. Its channel may still have to be closed.
+    /// True if the result of the command or stream is known. Its SSH channel may still be open.
     var isFinished: Bool { get }
-    /// The timer that ends the job at its timeout.
+    /// The timer that ends the command or stream at its timeout.
     var deadline: Scheduled<Void>? { get set }
-    /// How often the server refused to open a channel for this job.
+    /// How often the server has refused to open an SSH channel for this command or stream.
     var refusalCount: Int { get set }
 
     func open(on session: any SSHChannelProvider) -> ChannelOpenResult
     /// Transfers the available data in both directions, and detects whether the command or stream has ended. Returns
     /// true if there was progress.
     func pump() throws(LibSSH2Error) -> Bool
-    /// Frees the channel of a finished job. Returns true when the channel is completely freed.
+    /// Frees the SSH channel of a finished command or stream. Returns true when the channel is completely freed.
     func dispose() -> Bool
     func fail(_ error: any Error)
-    /// Hands over the job's closed SSH channel to the session, instead of freeing it. Nil if the channel is not fully
-    /// closed, or is not safe to keep. The session keeps one closed channel, because libssh2 answers keepalive requests
-    /// only while it reads from a channel.
+    /// Hands the closed SSH channel over to the session, instead of freeing the channel. Nil if the channel is not
+    /// fully closed, or is not safe to keep.
+    ///
+    /// libssh2 answers keepalive requests only while it reads from a channel. So the session keeps one closed channel
+    /// to read from.
     func takeClosedChannel() -> (any SSHSessionChannel)?
 }
 
-/// The state of a job's SSH channel.
+/// The state of the SSH channel of a remote command or byte stream.
 enum SSHChannelState {
     case waiting
     case opening
@@ -50,7 +53,7 @@ enum ChannelOpenResult {
 }
 
 extension SSHChannelState {
-    /// Frees the channel of a finished job. Returns true when it is completely freed.
+    /// Frees the SSH channel of a finished command or stream. Returns true when the channel is completely freed.
     mutating func dispose() -> Bool {
         switch self {
         case .waiting, .ended: return true

@@ -12,7 +12,8 @@ protocol SSHChannelProvider: AnyObject {
 
     /// Opens a channel for a command.
     func openChannel() -> NonBlockingResult<any SSHSessionChannel>
-    /// Opens a channel whose other end is a TCP connection from the server to this address.
+    /// Asks the server to open a TCP connection to this address. Returns an SSH channel that carries the connection's
+    /// data.
     func openConnection(host: String, port: Int) -> NonBlockingResult<any SSHSessionChannel>
     /// Sends a disconnect message to the server.
     func disconnect()
@@ -51,8 +52,8 @@ protocol SSHSessionChannel {
     func close() -> NonBlockingResult<Void>
     /// Closes this side of the channel, waits for the server to close its side, and frees the channel.
     func free() -> NonBlockingResult<Void>
-    /// Processes messages that are meant for the whole SSH session, such as keepalive requests. libssh2 handles these
-    /// messages only while it reads from a channel. Call this method on a closed channel, so that the read consumes no
-    /// command's output.
+    /// Processes messages for the whole SSH session, such as keepalive requests. libssh2 handles these messages only
+    /// while it reads from a channel, so this method does such a read. Call it on a closed channel. On an open channel,
+    /// the read would consume a command's output.
     func processSessionMessages()
 }

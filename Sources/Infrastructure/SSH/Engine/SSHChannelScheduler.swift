@@ -1,19 +1,20 @@
 import DequeModule
 import NIOCore
 
-/// Schedules the jobs (remote commands and byte streams) of one SSH session. Opens their channels one at a time, within
-/// the server's limit. Jobs with an open channel take turns transferring data.
+/// Schedules the jobs of one SSH session. A job is a remote command or a byte stream, and needs its own SSH channel.
+/// The channels are opened one at a time, up to the server's limit on open channels. Jobs with an open channel take
+/// turns transferring data.
 ///
-/// During `advance`, a job's callbacks may start and end other jobs.
+/// While the method `advance` runs, a job's callbacks may start and end other jobs.
 final class SSHChannelScheduler {
     private let endpoint: SSHEndpoint
-    /// The maximum number of SSH channels for commands that are open at once. The initial value is sshd's default for
-    /// `MaxSessions`. It is lowered if the server refuses a channel while fewer channels are open.
+    /// How many SSH channels for commands may be open at once. The initial value is sshd's default for `MaxSessions`.
+    /// If the server refuses a channel below this limit, the limit is lowered.
     private var sessionLimit = 10
     private var waiting: Deque<any SSHChannelOperation> = []
     private var open: [any SSHChannelOperation] = []
-    /// A closed channel that is kept for reading. libssh2 processes the session's own messages only while it reads from
-    /// a channel. Without this channel, an idle connection would not answer the server's keepalive requests.
+    /// A closed SSH channel, kept only so that libssh2 has a channel to read from. libssh2 answers the server's
+    /// keepalive requests only during such a read. Without this channel, an idle connection would not answer them.
     private var keptChannel: (any SSHSessionChannel)?
     private var isPaused = false
 
@@ -32,8 +33,8 @@ final class SSHChannelScheduler {
         }
     }
 
-    /// True if a session channel (for a command) was requested, but is not open yet. A server opens session channels at
-    /// once, while a channel for TCP forwarding may take long.
+    /// True if an SSH channel for a command was requested, but is not open yet. A server normally opens such a
+    /// "session" channel immediately. In contrast, a channel for TCP forwarding may take long to open.
     var isOpeningSession: Bool { isOpening && waiting.first?.isSession == true }
 
     func add(_ job: any SSHChannelOperation) { waiting.append(job) }
@@ -51,10 +52,10 @@ final class SSHChannelScheduler {
         for job in jobs { job.fail(error) }
     }
 
-    /// Advances every job as far as possible. Returns true if there was progress.
+    /// Advances every remote command and byte stream as far as possible. Returns true if there was progress.
     ///
     /// - Parameter wakeUp: schedules another call after the given delay.
-    /// - Throws: a failure that ends the whole session.
+    /// - Throws: a failure that ends the whole SSH session.
     func advance(_ session: any SSHChannelProvider, wakeUp: (TimeAmount) -> Void) throws(LibSSH2Error) -> Bool {
         var moved = try openNext(session, wakeUp: wakeUp)
         for job in open {
@@ -88,9 +89,9 @@ final class SSHChannelScheduler {
         job.isSession && open.count >= sessionLimit && open.count(where: \.isSession) >= sessionLimit
     }
 
-    /// Handles the server's refusal to open an SSH channel for a command or stream. Usually too many channels are open,
-    /// so the job waits until another job ends. If no channel is open, the server may still be cleaning up the previous
-    /// channel. In that case the job retries a few times.
+    /// Handles the server's refusal to open an SSH channel for `job`, a command or stream. Usually too many channels
+    /// are open, so the job waits until another job ends. If no channel is open, the server may still be cleaning up
+    /// the previous channel. In that case the job retries a few times.
     private func handleRefusal(_ job: any SSHChannelOperation, _ failure: LibSSH2Error, wakeUp: (TimeAmount) -> Void) {
         let sessions = open.count(where: \.isSession)
         guard sessions == 0 else {
@@ -105,7 +106,8 @@ final class SSHChannelScheduler {
         wakeUp(.milliseconds(10 << Int64(job.refusalCount)))
     }
 
-    /// Continues opening channels. The scheduler pauses for a short time after the server has refused a channel.
+    /// After the server has refused a channel, the scheduler pauses briefly. This method ends the pause, so that
+    /// channels are opened again.
     func resume() { isPaused = false }
 
     private func pump(_ job: any SSHChannelOperation) throws(LibSSH2Error) -> Bool {

@@ -2,8 +2,8 @@
 import CLibSSH2
 import NIOCore
 
-/// An operation on an SSH session, such as the handshake or a login. libssh2 requires that it finishes before the next
-/// operation starts on the same session.
+/// An operation on an SSH session, such as the handshake or a login. libssh2 allows only one such operation at a time
+/// on a session.
 protocol SSHSessionOperation: AnyObject {
     /// Advances as far as the received bytes allow. Returns true when finished.
     func advance(_ session: LibSSH2Session) -> Bool

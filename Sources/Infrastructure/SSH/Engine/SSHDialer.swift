@@ -34,9 +34,11 @@ struct SSHDialer<User: SSHTransportDelegate>: Sendable {
         }
     }
 
-    /// Stores the client object of each connection attempt. A host name with several addresses causes several attempts.
-    /// The client cannot be looked up in the SwiftNIO pipeline instead. If a busy server closes the connection at once,
-    /// the pipeline has already dropped its handlers.
+    /// Stores the object from `makeClient` for each connection attempt. A host name with several addresses causes
+    /// several attempts.
+    ///
+    /// Looking the object up in the SwiftNIO pipeline would not be reliable. A busy server may close the connection at
+    /// once, and SwiftNIO then empties the pipeline.
     private typealias ClientBox = NIOLoopBoundBox<[ObjectIdentifier: User]?>
 
     private func open(on loop: any EventLoop, clients: ClientBox) -> EventLoopFuture<any Channel> {

@@ -74,7 +74,8 @@ struct SSHHandshakeParser {
     }
 }
 
-/// The kinds of algorithms on which both sides must agree, in the order of SSH_MSG_KEXINIT (RFC 4253, section 7.1).
+/// The kinds of SSH algorithms, such as ciphers. Client and server must agree on one algorithm of each kind. The order
+/// is that of SSH_MSG_KEXINIT (RFC 4253, section 7.1).
 enum SSHAlgorithmKind: Int, CaseIterable {
     case keyExchange
     case hostKey
@@ -98,6 +99,8 @@ enum SSHAlgorithmKind: Int, CaseIterable {
 struct SSHServerAlgorithms: Sendable {
     private let lists: [[String]]
 
+    /// Parses the server's lists of algorithms.
+    ///
     /// - Parameter message: an SSH_MSG_KEXINIT without its message number.
     /// - Returns: nil if the message is malformed.
     init?(_ message: ByteBuffer) {

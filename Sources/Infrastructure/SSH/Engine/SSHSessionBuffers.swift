@@ -3,12 +3,12 @@ import NIOCore
 
 /// The two buffers that an SSH session reads and writes instead of a socket.
 ///
-/// Sending always succeeds, so libssh2 never stops with a half-sent packet. Writers of bulk data must check
+/// A write always succeeds, so libssh2 never stops with a half-sent packet. Code that writes much data must check
 /// `outboundIsFull` first.
 ///
-/// Receiving returns "would block" when `inbound` is empty, even after the server has closed the connection. So libssh2
-/// sees no error, and the bytes that it has already received stay readable. After a close, `SSHSessionDriver` itself
-/// ends the unfinished commands and streams.
+/// A read from an empty buffer returns "would block", even after the server has closed the connection. So libssh2 sees
+/// no error, and the data in its own buffers stays readable. Because libssh2 does not notice the closed connection,
+/// `SSHSessionDriver` ends the unfinished commands and streams.
 final class SSHSessionBuffers {
     private static let outboundLimit = 262_144
 
@@ -51,7 +51,7 @@ final class SSHSessionBuffers {
         return outbound
     }
 
-    /// Everything that has arrived since the last call.
+    /// Removes and returns all bytes that have arrived from the server since the last call.
     func takeInbound() -> ByteBuffer {
         defer { inbound = ByteBuffer() }
         return inbound

@@ -3,14 +3,14 @@ import CLibSSH2
 import NIOCore
 
 extension SSHSessionDriver {
-    /// Checks that the server is alive after each `interval` without data from it. Closes the connection if no answer
-    /// comes within three intervals.
+    /// Checks periodically that the server is alive. If the server sends nothing for one `interval`, Evenkeel sends a
+    /// probe. If no answer comes within three intervals, Evenkeel closes the connection.
     ///
     /// The probe asks to open a channel of an unknown type. A live server must answer with a refusal (RFC 4254, section
     /// 5.1). Keepalive requests are not used, because libssh2 never frees the memory of their replies.
     ///
-    /// - Parameter missed: for how many intervals the server has not answered a request to open a channel for a
-    ///   command.
+    /// - Parameter missed: no probe can be sent while a command is waiting for its channel to open. This parameter
+    ///   counts the intervals that have passed in that state without an answer.
     func probe(every interval: Duration, missed: Int = 0) {
         let arrivalAtStart = lastArrival
         probeTask = loop.assumeIsolated().scheduleTask(in: TimeAmount(interval)) {

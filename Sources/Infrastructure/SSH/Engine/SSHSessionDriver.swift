@@ -1,10 +1,10 @@
 import NIOCore
 
-/// Drives one SSH session on an event loop: passes received bytes to the session, advances its operations and sends its
-/// output.
+/// Drives one SSH session on an event loop. Passes received bytes to the session, advances its operations, and sends
+/// its output.
 ///
-/// The handshake, the login and channel openings run one at a time, in order, as libssh2 requires. Jobs (commands and
-/// streams) have their own channels, and take turns transferring data.
+/// libssh2 requires that the handshake, the login and the opening of each channel happen one after another. Each remote
+/// command and byte stream has its own channel. These channels take turns transferring data.
 final class SSHSessionDriver: SSHTransportDelegate {
     let endpoint: SSHEndpoint
     let loop: any EventLoop
@@ -108,7 +108,7 @@ final class SSHSessionDriver: SSHTransportDelegate {
         finish(.connectionClosed(endpoint))
     }
 
-    /// Fails whatever is still under way, frees the session and closes the transport.
+    /// Ends all unfinished operations with an error, frees the SSH session, and closes the connection.
     func finish(_ error: SSHError, as cause: (any Error)? = nil) {
         guard endError == nil else { return }
         endError = error
@@ -153,8 +153,8 @@ final class SSHSessionDriver: SSHTransportDelegate {
         if endError != nil { self.session = nil }
     }
 
-    /// A server may send text before its banner (RFC 4253, section 4.2). Closes the connection if the server sends too
-    /// much such text.
+    /// Closes the connection if the server sends too much text before its SSH version banner. Some text before the
+    /// banner is allowed (RFC 4253, section 4.2).
     private func checkBanner(_ session: any SSHChannelProvider) {
         hasReadBanner = session.hasReadBanner
         guard !hasReadBanner, bytesBeforeBanner > Self.maxBytesBeforeBanner else { return }

@@ -11,10 +11,10 @@ protocol SSHTransport: AnyObject {
 /// Exchanges bytes with a server over an `SSHTransport`. Use it on one event loop only.
 protocol SSHTransportDelegate: AnyObject, SendableMetatype {
     var endpoint: SSHEndpoint { get }
-    /// The connection to the server. This object does not own the transport; the code that delivers the received bytes
-    /// owns it. Nil after the transport is gone.
+    /// The connection to the server. This object does not keep the transport alive. The transport is owned by the code
+    /// that delivers the received bytes. Nil after the transport is released.
     var transport: (any SSHTransport)? { get set }
-    /// Returns the error to report if the transport closes before the server's banner.
+    /// Returns the error to report if the connection closes before the server has sent its SSH version banner.
     var noBannerError: () -> SSHError { get set }
     /// True while the transport cannot take more data, so that writing should pause.
     var isCongested: Bool { get set }

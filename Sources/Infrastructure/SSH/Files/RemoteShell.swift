@@ -40,7 +40,7 @@ final class RemoteShell {
 
     /// Waits for the next reply of the shell, and returns the reply.
     ///
-    /// - Parameter start: the time from which the timeout `limit` is counted.
+    /// - Parameter start: the timeout `limit` begins at this time.
     func reply(within limit: Duration, of start: NIODeadline = .now()) async throws -> Reply {
         while true {
             guard let text = unread.readNullTerminatedString() else {
@@ -52,7 +52,8 @@ final class RemoteShell {
         }
     }
 
-    /// Returns the next raw bytes, for output that is not a NUL-terminated reply.
+    /// Returns the next bytes of the shell's output, unparsed. Use this method for raw data, which has no NUL byte to
+    /// mark its end.
     func receive(within limit: Duration, of start: NIODeadline = .now()) async throws -> ByteBuffer {
         let stall = SSHError.transferStalled(input.connection.endpoint, after: limit)
         let timer = input.connection.loop.scheduleTask(deadline: start + TimeAmount(limit)) { [input] in

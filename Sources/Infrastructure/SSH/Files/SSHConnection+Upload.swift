@@ -5,11 +5,13 @@ import NIOCore
 extension SSHConnection {
     /// Uploads a file atomically. Creates missing folders.
     ///
-    /// The data goes to a partial file next to `target`, which is renamed after its SHA-256 digest is verified. An
-    /// interrupted upload is resumed. If `target` already has the same content, only its permissions are set.
+    /// The data first goes to a temporary (partial) file next to `target`. Then the SHA-256 digest of this file is
+    /// verified, and the file is renamed. An interrupted upload is resumed. If `target` already has the same content,
+    /// only its permissions are set.
     ///
     /// - Parameter target: an absolute path, or a path relative to the login folder.
-    /// - Throws: ``SSHError``, or `CancellationError`. A partial file may remain, except when the disk is full.
+    /// - Throws: ``SSHError``, or `CancellationError`. The partial file may remain after an error. If the disk is full,
+    ///   the partial file is removed.
     package func upload(
         _ file: LocalFileToUpload,
         to target: String,
@@ -19,8 +21,9 @@ extension SSHConnection {
         let path = target.hasPrefix("/") ? target : "./\(target)"
         let name = path.reversed().prefix { $0 != "/" }.reversed()
         let folder = String(path.dropLast(name.count))
-        // The partial file is in the target's folder, so the rename is atomic. Its name contains the digest, so uploads
-        // of different contents never share a partial file.
+        // The data goes to a temporary (partial) file, which is renamed at the end. This file is in the target's
+        // folder, so the rename is atomic. Its name contains the digest, so uploads of different contents never share
+        // the file.
         let partial = "\(folder).\(String(name.prefix(200))).\(file.sha256.prefix(12)).part"
         let variables = ["target": path, "folder": folder, "partial": partial, "mode": String(permissions, radix: 8)]
         let shell = try await RemoteShell(on: self, variables: variables, limit: options.stallTimeout)
@@ -79,7 +82,7 @@ private struct FileUpload {
         return true
     }
 
-    /// Creates the folder and the partial file, and checks the free disk space.
+    /// Creates the target folder and the temporary (partial) file on the server, and checks the free disk space.
     ///
     /// - Returns: the number of bytes that an earlier attempt already uploaded.
     private func preparePartialFile() async throws -> UInt64 {
@@ -124,9 +127,9 @@ private struct FileUpload {
     /// Returns the script that receives an upload on the server. The script writes its input to a temporary (partial)
     /// file, and prints the file's size every second.
     ///
-    /// The script writes at `offset` instead of appending, because the script of an earlier, broken connection may
-    /// still be writing. After a failure the script discards the remaining input, which the shell would otherwise run
-    /// as commands.
+    /// After a broken connection, an earlier copy of the script may still be writing to the same file. So the script
+    /// writes at `offset` instead of appending. After a failure, the script discards its remaining input. Otherwise the
+    /// shell would run that input as commands.
     ///
     /// The script has two workarounds. It uses descriptor 3, because Bash 5.2 turns `1<>` into `0<>` inside `$(…)`. It
     /// checks the file's size and `df`, because BusyBox's `head` does not report a full disk.
@@ -204,7 +207,7 @@ private struct FileUpload {
 }
 
 extension SSHUploadError {
-    /// Creates the matching error from the message of a failed remote command. Such a message ends with the text of
+    /// Converts the message of a failed remote command to an upload error. Such a message ends with the text of
     /// strerror(3), such as "No space left on device".
     fileprivate init(output: String, needed: UInt64) {
         let errorLine = output.split(separator: "\n").last { $0.contains(": ") } ?? ""

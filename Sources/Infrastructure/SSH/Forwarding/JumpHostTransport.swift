@@ -51,8 +51,8 @@ final class JumpHostTransport: SSHStreamConsumer, SSHTransport {
 }
 
 extension SSHConnection {
-    /// Connects to `endpoint`, using the server of this connection as the jump host. Returns the object that
-    /// `makeClient` has created to use the new connection.
+    /// Connects to `endpoint` through this connection, whose server acts as the jump host. `makeClient` creates the
+    /// object that uses the new connection, and this object is returned.
     func dial<User: SSHTransportDelegate>(
         _ endpoint: SSHEndpoint,
         timeouts: SSHTimeouts,

@@ -1,8 +1,8 @@
 import NIOCore
 import NIOPosix
 
-/// A private Unix socket. For each connection to the socket, a remote command is run, and the connection carries the
-/// command's input and output.
+/// A private Unix socket that leads to a remote command. Each connection to the socket starts the command, and carries
+/// the command's input and output.
 ///
 /// A loopback port is not used, because every local user could then run the command.
 package final class RemoteCommandSocket: Sendable {

@@ -56,7 +56,7 @@ extension SSHConnection {
         }
     }
 
-    /// Creates an empty set that tracks the local connections which a listening socket accepts.
+    /// Creates an empty set for the open local connections of a forwarded port or socket.
     func makeConnectionSet() async throws -> NIOLoopBound<ForwardedConnections> {
         try await loop.submit { [loop] in NIOLoopBound(ForwardedConnections(), eventLoop: loop) }.get()
     }
@@ -161,8 +161,8 @@ final class ForwardedSocket: ChannelInboundHandler, SSHStreamConsumer {
     func streamEnded(_ error: (any Error)?) {
         stream = nil
         if let error, !isOpen { onFailure?(error) }
-        // Write an empty buffer, and close only when that write completes: all earlier data is sent by then. Closing at
-        // once would drop data that a slow reader has not read.
+        // Closing the local connection at once would drop data that is still waiting for a slow reader. So write an
+        // empty buffer, and close when this write completes. All earlier data has been sent by then.
         let channel = channel
         channel.writeAndFlush(ByteBuffer()).whenComplete { _ in channel.close(promise: nil) }
     }

@@ -2,8 +2,8 @@
 package enum HostKeyPolicy: Sendable {
     /// Trusts only keys that `known_hosts` lists.
     case strict(KnownHosts)
-    /// Trusts the keys in `known_hosts`, and also a server that is not listed there at all. The key of such a new
-    /// server is recorded before the login. A listed server with a different key is still refused.
+    /// Trusts the keys in `known_hosts`. Also trusts a new server that has no entry in `known_hosts`, and records its
+    /// key before the login. A known server with a different key is still refused.
     case acceptNew(KnownHostsFile)
 
     var knownHosts: KnownHosts {
@@ -24,8 +24,8 @@ package enum HostKeyPolicy: Sendable {
 
     /// Checks a server's host key against `known_hosts`, and throws unless the key is trusted.
     ///
-    /// - Parameter unknown: decides whether to trust a server that `known_hosts` does not list. The closure receives an
-    ///   error, and throws that error to refuse the server.
+    /// - Parameter unknown: called with an error if the server is not in `known_hosts`. The closure throws this error
+    ///   to refuse the server, or returns to trust the server.
     static func verify(
         _ key: SSHPublicKey,
         of endpoint: SSHEndpoint,

@@ -22,8 +22,8 @@ extension KnownHosts {
 
         /// Parses the fields of one `known_hosts` line.
         ///
-        /// - Returns: nil if a field is missing, the `@` marker is unknown, or the key is not of the type that the line
-        ///   states.
+        /// - Returns: nil if a field is missing, or the `@` marker is unknown. Also nil if the key does not match the
+        ///   key type in the line.
         init?(fields: [Substring], location: String) {
             var fields = fields[...]
             var marker: Marker?
@@ -66,7 +66,8 @@ extension KnownHosts {
             return patterns.map(\.text)
         }
 
-        /// True if the entry applies to this lower-case host name. A matching negated pattern excludes the host.
+        /// True if the entry applies to this lower-case host name. False if the name matches a negated pattern, such as
+        /// `!host`.
         func match(_ name: String) -> Bool {
             switch self {
             case .hashed(let salt, let digest):

@@ -18,7 +18,7 @@ package struct KnownHosts: Sendable {
         case trusted
         /// The key is not listed. `listedTypes` are the types of any other keys of this host.
         case unknown(listedTypes: [String])
-        /// The key differs from the keys of the same type that `known_hosts` lists for this host.
+        /// `known_hosts` lists keys of this type for the host, but the server has sent a different key.
         case mismatch(expected: [ListedKey])
         /// The key is marked `@revoked`.
         case revoked(ListedKey)
@@ -62,8 +62,8 @@ package struct KnownHosts: Sendable {
 
     /// Checks the key that a server has sent.
     ///
-    /// As in OpenSSH, a key that is listed without a port is also trusted on the host's other ports. If the server on
-    /// another port sends a different key, that key counts as unknown, not as a mismatch.
+    /// As in OpenSSH, a `known_hosts` entry without a port is trusted for all ports of the host. But another port may
+    /// belong to another SSH server. So a different key on such a port counts as unknown, not as a mismatch.
     package func verify(on key: SSHPublicKey, host: String, port: Int) -> VerificationResult {
         let listed = entries(for: Self.name(host: host, port: port))
         let bareHostEntries = port == 22 ? [] : entries(for: host)

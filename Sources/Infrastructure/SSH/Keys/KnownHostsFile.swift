@@ -1,6 +1,6 @@
 import Synchronization
 
-/// A `known_hosts` file to which the keys of new servers are added. Many connections may share it.
+/// A `known_hosts` file that receives the keys of new servers. Many connections may share the file.
 package final class KnownHostsFile: Sendable {
     package let path: String
     private let state: Mutex<(known: KnownHosts, added: Int)>
@@ -29,8 +29,8 @@ package final class KnownHostsFile: Sendable {
 
     /// Throws unless the key is trusted. The key of a new server is written to disk before it is trusted.
     ///
-    /// The lock is held during both the check and the write. So if two connections reach a new server at once, the
-    /// second accepts only the key that the first has recorded.
+    /// Two connections may reach a new server at the same time. A mutex covers both the check and the write. So the
+    /// first connection records the key, and the second accepts only the same key.
     func verify(_ key: SSHPublicKey, of endpoint: SSHEndpoint) throws(SSHError) {
         try state.withLock { state throws(SSHError) in
             let known = state.known

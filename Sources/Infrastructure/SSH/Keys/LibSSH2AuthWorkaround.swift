@@ -3,20 +3,21 @@ import CLibSSH2
 /// Corrects the algorithm names in the login packet of libssh2 before 1.11.
 ///
 /// The packet names two algorithms: one for the public key, and one for the signature. Old libssh2 versions use the key
-/// type for both. But current servers need `rsa-sha2-512` for an RSA key (RFC 8332), and reject a certificate type as a
-/// signature algorithm.
+/// type for both names. Current servers reject this in two cases. An RSA key needs the name `rsa-sha2-512` (RFC 8332).
+/// And a certificate's type is not a valid signature algorithm.
 ///
-/// libssh2 builds the packet in memory from Evenkeel's allocator, so the names are corrected in that memory. This
-/// depends on the order of libssh2's allocations, which is safe because the old versions no longer change.
+/// libssh2 gets the memory for the packet from Evenkeel's allocator, so Evenkeel can correct the names in that memory.
+/// This trick depends on the order of libssh2's allocations. The order is stable, because the old versions no longer
+/// change.
 final class LibSSH2AuthWorkaround {
     /// The algorithm name in the login request.
     private let algorithm: [UInt8]
     /// The algorithm name in front of the signature.
     private let signatureAlgorithm: [UInt8]
     private let keyBlob: [UInt8]
-    /// The buffer that libssh2 reads as the public key. libssh2 copies the algorithm name from the start of this
-    /// buffer, so at first the buffer holds only the corrected name. Later, `willAllocate` puts the real key into the
-    /// buffer.
+    /// The buffer that Evenkeel passes to libssh2 as the public key. libssh2 first copies the algorithm name from the
+    /// start of this buffer. So at first, the buffer holds only the corrected name. Later, `willAllocate` puts the real
+    /// key into the buffer.
     private let memory: UnsafeMutableBufferPointer<UInt8>
     private var hasName = false
     private var packet: UnsafeMutableRawBufferPointer?
@@ -28,7 +29,8 @@ final class LibSSH2AuthWorkaround {
     init?(showing key: SSHPublicKey, to banner: String) {
         let plain =
             key.type.hasSuffix(SSHUserCertificate.suffix) ? key.type.dropLast(SSHUserCertificate.suffix.count) : nil
-        // libssh2 supports certificates of ECDSA keys since version 1.10, so these certificates need no workaround.
+        // Only libssh2 before 1.11 needs the workaround, and only for RSA keys, RSA certificates and Ed25519
+        // certificates. ECDSA certificates already work since libssh2 1.10.
         guard !LibSSH2.signsRSAWithSHA2, key.type == "ssh-rsa" || plain == "ssh-rsa" || plain == "ssh-ed25519" else {
             return nil
         }
@@ -55,11 +57,11 @@ final class LibSSH2AuthWorkaround {
         return numbers.lexicographicallyPrecedes([7, isCertificate ? 8 : 2]) ? "ssh-rsa" : "rsa-sha2-512"
     }
 
-    /// The public key to pass to libssh2's login function, which is called several times for one login. From the second
-    /// call on, the key is passed with length 0.
+    /// The public key to pass to libssh2's login function. That function is called several times for one login. From
+    /// the second call on, the key has length 0.
     ///
-    /// This trick makes libssh2 reallocate the login packet before it adds the signature. `didReallocate` then learns
-    /// the packet's address, which is needed to correct the packet.
+    /// The length 0 makes libssh2 reallocate the login packet before it adds the signature. The reallocation tells
+    /// `didReallocate` the packet's address. Evenkeel needs this address to correct the packet.
     var key: UnsafeBufferPointer<UInt8> {
         UnsafeBufferPointer(start: memory.baseAddress, count: hasName ? 0 : keyBlob.count)
     }
@@ -73,8 +75,8 @@ final class LibSSH2AuthWorkaround {
 
     // MARK: Memory
 
-    /// Called before each allocation by libssh2, which first allocates the algorithm name and then the login packet.
-    /// Just before the packet is allocated, replaces the name in `memory` with the real public key.
+    /// Called before each allocation by libssh2. During a login, libssh2 first allocates the algorithm name, and then
+    /// the login packet. Before the second allocation, this method puts the real public key into the property `memory`.
     func willAllocate(_ count: Int) {
         guard !hasName, count > keyBlob.count else { return }
         hasName = true

@@ -10,8 +10,8 @@ protocol LibSSH2Signer: AnyObject {
     func sign(_ data: UnsafeRawBufferPointer) -> NonBlockingResult<[UInt8]>
 }
 
-/// The context that is passed to libssh2's C callback for signing, so that the callback can find the Swift object that
-/// signs.
+/// The context for libssh2's C callback that signs a login. The callback uses this context to find the `LibSSH2Signer`
+/// object.
 private final class LibSSH2SignerContext {
     let signer: any LibSSH2Signer
     let patch: LibSSH2AuthWorkaround?
@@ -23,8 +23,8 @@ private final class LibSSH2SignerContext {
 extension LibSSH2Signer {
     /// Starts or continues the login of `user` with this key, without blocking.
     ///
-    /// - Parameter draft: the workaround that corrects the algorithm names in the login packet of old libssh2 versions.
-    ///   Nil if libssh2 needs no correction.
+    /// - Parameter draft: corrects the algorithm names in the login packet, which old libssh2 versions get wrong. Nil
+    ///   if no correction is needed.
     func authenticate(_ user: String, _ session: OpaquePointer, _ draft: LibSSH2AuthWorkaround?) -> CInt {
         guard let draft else {
             return offeredKey.blob.withUnsafeBufferPointer {
@@ -85,7 +85,8 @@ extension LibSSH2SignerContext {
 
 /// Parses the data that a client signs to log in (RFC 4252, section 7).
 enum SSHLoginRequestParser {
-    /// Reads the algorithm name. It follows the session ID, message number, user, service, method and a Boolean.
+    /// Reads the algorithm name from an SSH login request. The name follows the session ID, message number, user,
+    /// service, method and a Boolean.
     static func algorithm(in data: UnsafeRawBufferPointer) -> String? {
         var reader = SSHWireReader(data)
         guard reader.string() != nil, reader.skip(count: 1), reader.string() != nil, reader.string() != nil,

@@ -9,8 +9,8 @@ struct CachedSSHSigningKey: Sendable {
 
     /// Parses a private key in OpenSSH format.
     ///
-    /// - Parameter section: the unencrypted private section of the key file. It holds a check number twice, the key
-    ///   type, the key's fields and a comment (PROTOCOL.key in the OpenSSH sources).
+    /// - Parameter section: the unencrypted private section of the key file (PROTOCOL.key in the OpenSSH sources). It
+    ///   holds two copies of a check number, the key type, the key's fields and a comment.
     init?(section: [UInt8]) {
         var reader = SSHWireReader(section)
         guard let check = reader.uint32(), check == reader.uint32(), let type = reader.string() else { return nil }

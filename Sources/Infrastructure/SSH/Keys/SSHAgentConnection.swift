@@ -13,7 +13,7 @@ struct SSHAgentKey: Sendable, Hashable {
     var isSupported: Bool {
         LibSSH2.OfferedAlgorithms.hostKeys.contains(publicKey.type) || SSHUserCertificate(publicKey) != nil
     }
-    /// The plain public key. For a certificate, the key that it certifies.
+    /// The plain public key. If the agent holds a certificate, this is the public key inside the certificate.
     var subject: SSHPublicKey { SSHUserCertificate(publicKey)?.subject ?? publicKey }
 }
 
@@ -31,7 +31,7 @@ enum SSHAgentError: Error, CustomStringConvertible {
     }
 }
 
-/// One connection to an SSH agent. Runs on the event loop of the session that logs in with it.
+/// One connection to an SSH agent, used for one login. Runs on the event loop of the SSH session.
 final class SSHAgentConnection: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
@@ -114,8 +114,8 @@ final class SSHAgentConnection: ChannelInboundHandler {
         }
     }
 
-    /// Returns the flags that tell the agent which hash to use with an RSA key. The hash must be the one that the login
-    /// request in `data` names (RFC 8332).
+    /// Returns the flags that tell the agent which hash function to use with an RSA key. `data` is the login request,
+    /// which names an algorithm. The hash function must match this algorithm (RFC 8332).
     private static func flags(forSigning data: ByteBuffer) -> UInt32 {
         let algorithm = data.withUnsafeReadableBytes { SSHLoginRequestParser.algorithm(in: $0) } ?? ""
         return algorithm.hasPrefix("rsa-sha2-256") ? 2 : algorithm.hasPrefix("rsa-sha2-512") ? 4 : 0

@@ -17,14 +17,14 @@ package enum SSHAgentKeyLister {
 }
 
 extension SSHPublicKey {
-    /// The plain public key. For a certificate, the key that it certifies.
+    /// The plain public key. For a certificate, this is the public key inside the certificate.
     package var subject: SSHPublicKey { SSHUserCertificate(self)?.subject ?? self }
 }
 
 extension SSHPrivateKey {
-    /// Returns the public key for an SSH identity file, which may contain a private key or a public key. If the file
-    /// does not reveal the public key, the `.pub` file next to it is read. The private key file may be missing if an
-    /// SSH agent holds the key.
+    /// Returns the public key for an SSH identity file. The identity file may contain a private key or a public key. If
+    /// the public key cannot be read from this file, the `.pub` file next to it is read. The identity file may even be
+    /// missing, if an SSH agent holds the private key.
     package static func publicKey(of path: String) -> SSHPublicKey? {
         if let key = tryOrLog({ try publicInfo(path).publicKey }) { return key }
         for file in [path, path + ".pub"] {
@@ -35,8 +35,8 @@ extension SSHPrivateKey {
         return nil
     }
 
-    /// Reads what a key file reveals without its passphrase. An encrypted file reveals its public key only in OpenSSH
-    /// format.
+    /// Reads a key file without its passphrase. Returns the public key, and whether the file is encrypted. The public
+    /// key of an encrypted file is readable only if the file is in OpenSSH format.
     package static func publicInfo(_ path: String) throws(SSHError) -> (publicKey: SSHPublicKey?, isEncrypted: Bool) {
         let key = try SSHPrivateKey(path: path, passphrase: "")
         return (key.publicKey, key.isEncrypted)

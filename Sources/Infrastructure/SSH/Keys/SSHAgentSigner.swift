@@ -3,8 +3,8 @@ import NIOCore
 
 /// Gets a login signature from an SSH agent, without blocking libssh2.
 ///
-/// The callback of libssh2 must return at once, but may return "would block". So the first call sends the request, and
-/// the login continues when the signature arrives.
+/// libssh2 asks for the signature through a callback, which must return at once. So the first call only sends the
+/// request to the agent, and returns "would block". The login continues when the signature arrives.
 final class SSHAgentSigner: LibSSH2Signer {
     private enum State {
         case idle

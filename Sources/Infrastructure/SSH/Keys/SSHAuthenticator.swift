@@ -3,7 +3,7 @@ import CLibSSH2
 /// Logs in by trying the user's keys in order. If all fail, asks the server which methods it accepts.
 final class SSHAuthenticator {
     enum CandidateKey {
-        /// A key that libssh2 reads itself.
+        /// A private key file that Evenkeel passes to libssh2. libssh2 parses the key and signs the login.
         case file(SSHPrivateKey)
         case key(SSHPrivateKey, PrivateKeySigner)
         case agent(SSHAgentSigner)
@@ -16,10 +16,10 @@ final class SSHAuthenticator {
             self = .key(key, PrivateKeySigner(publicKey, secret))
         }
 
-        /// Creates a login candidate from a certificate and its private key.
+        /// Combines a certificate and its private key for one login attempt.
         ///
-        /// - Returns: nil if the certificate is for another key. Also nil if Evenkeel cannot sign with the key itself,
-        ///   and needs libssh2 to do so.
+        /// - Returns: nil if the certificate is for another key. Also nil if only libssh2, not Evenkeel, can sign with
+        ///   this key.
         init?(_ certificate: SSHUserCertificate, for key: SSHPrivateKey) {
             guard key.publicKey == certificate.subject, let secret = key.secret else { return nil }
             self = .key(key, PrivateKeySigner(certificate.certificate, secret))

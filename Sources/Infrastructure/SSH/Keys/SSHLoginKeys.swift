@@ -7,8 +7,8 @@ struct SSHLoginKeys: Sendable {
     private struct ConnectedAgent: Sendable {
         let connection: NIOLoopBound<SSHAgentConnection>
         var allKeys: [SSHAgentKey] = []
-        /// The agent's keys that may be offered to the server as they are, without a separate certificate file. The
-        /// keys are tried in this order.
+        /// The agent's keys to offer to the server, in the order of the attempts. Each key is offered on its own,
+        /// without a separate certificate file.
         var offeredKeys: [SSHAgentKey] = []
     }
 
@@ -18,7 +18,8 @@ struct SSHLoginKeys: Sendable {
     /// Descriptions of credentials that cannot be used, for error messages.
     private(set) var notes: [String]
 
-    /// Asks the agents for their keys. An agent that does not answer is only added to `notes`.
+    /// Asks the SSH agents for their keys. If an agent does not answer, a message is added to `notes`, and no error is
+    /// thrown.
     ///
     /// - Parameter limit: the timeout for each answer.
     init(_ credentials: LoadedSSHCredentials, on loop: any EventLoop, limit: Duration) async {
@@ -38,8 +39,8 @@ struct SSHLoginKeys: Sendable {
         for agent in agents { loop.execute { agent.connection.value.close() } }
     }
 
-    /// Returns the agent's usable keys, with those that match a configured key file first. The order matters, because
-    /// servers allow few attempts (`MaxAuthTries`, sshd_config(5)).
+    /// Returns the agent's usable keys. Keys that match a configured key file come first. The order matters, because
+    /// servers allow few login attempts (`MaxAuthTries`, sshd_config(5)).
     private static func keysToOffer(
         _ held: [SSHAgentKey],
         only: [SSHPublicKey]?,

@@ -16,8 +16,8 @@ package struct SSHPrivateKey: Sendable, Hashable {
     /// The public key. The OpenSSH format stores it unencrypted, even in an encrypted file.
     let publicKey: SSHPublicKey?
     let isEncrypted: Bool
-    /// The parsed private key. Nil if Evenkeel cannot sign with this key itself, so that libssh2 must read the key and
-    /// sign.
+    /// The parsed private key. Nil if Evenkeel cannot sign with this key itself. In that case, libssh2 reads the key
+    /// and signs.
     let secret: CachedSSHSigningKey?
 
     package static func == (left: SSHPrivateKey, right: SSHPrivateKey) -> Bool {

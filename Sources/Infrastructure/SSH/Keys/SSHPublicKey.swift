@@ -34,7 +34,7 @@ package struct SSHPublicKey: Sendable, Hashable {
         return "SHA256:" + digest.prefix { $0 != "=" }
     }
 
-    /// The key as a `known_hosts` or `authorized_keys` line has it: type and base64.
+    /// The key in the format of `known_hosts` and `authorized_keys`: the key type, then the key in base64.
     package var text: String { "\(type) \(Data(blob).base64EncodedString())" }
 }
 

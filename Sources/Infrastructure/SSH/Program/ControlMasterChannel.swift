@@ -22,7 +22,8 @@ struct ControlMasterChannel: SSHSessionChannel {
         fileprivate var remoteWindow = 0
         fileprivate var remoteMaxPacketBytes = 0
         fileprivate var received = [CommandOutputStream.output: ByteBuffer(), .errors: ByteBuffer()]
-        /// The number of bytes read since the last flow-control message (window adjustment) to the server.
+        /// How many bytes Evenkeel has read, but not yet acknowledged to the server. An SSH window adjustment message
+        /// acknowledges them.
         fileprivate var unacknowledgedBytes = 0
         fileprivate var isRequestPending = false
         fileprivate var requestSucceeded: Bool?

@@ -1,8 +1,9 @@
 import CLibSSH2
 import NIOCore
 
-/// Opens channels (RFC 4254) through a ControlMaster of the `ssh` program, which holds the encrypted connection. Uses
-/// the "proxy mode" of PROTOCOL.mux in the OpenSSH sources.
+/// Opens SSH channels (RFC 4254) through a ControlMaster. A ControlMaster is an `ssh` process that holds the encrypted
+/// connection and shares it with other processes. This class uses the "proxy mode" of PROTOCOL.mux in the OpenSSH
+/// sources.
 final class ControlMasterSession: SSHChannelProvider {
     let buffers = SSHSessionBuffers()
     let hasBanner = true
@@ -24,7 +25,8 @@ final class ControlMasterSession: SSHChannelProvider {
         static let maxMessageBytes = 1_048_576
     }
 
-    /// Requests proxy mode without waiting for the hello reply. The ControlMaster answers in order.
+    /// Sends the request for "proxy mode" (PROTOCOL.mux) to the ControlMaster, without waiting for its hello message.
+    /// This is safe, because the ControlMaster answers requests in order.
     init() {
         buffers.write { bytes in
             for message in [[MuxProtocol.hello, MuxProtocol.version], [MuxProtocol.proxy, 0]] {

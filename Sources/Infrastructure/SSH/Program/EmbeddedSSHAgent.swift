@@ -1,8 +1,8 @@
 import NIOCore
 import NIOPosix
 
-/// An SSH agent (draft-miller-ssh-agent) inside Evenkeel that offers the keys of one login to the `ssh` program, on a
-/// private socket. With this agent, `ssh` needs no key file or passphrase. `ssh` also tries the same keys in the same
+/// An SSH agent inside Evenkeel, on a private socket (protocol: draft-miller-ssh-agent). The agent offers the keys for
+/// one login to the `ssh` program. So `ssh` needs no key file or passphrase. `ssh` also tries the same keys in the same
 /// order as libssh2 does.
 final class EmbeddedSSHAgent {
     private var candidates: [SSHAuthenticator.CandidateKey] = []
@@ -36,7 +36,8 @@ final class EmbeddedSSHAgent {
         candidates.compactMap { candidate in candidate.signer.map { ($0, candidate.text) } }
     }
 
-    /// Answers the requests of `ssh` that were waiting for a signature, if the signature is ready now.
+    /// Some requests from the `ssh` program may be waiting for a signature. Answers each such request if its signature
+    /// is ready now.
     private func answerPendingRequests() { for connection in connections.values { connection.answerAll() } }
 
     /// Makes the agent listen on a Unix socket at `path`.
@@ -88,8 +89,8 @@ final class EmbeddedSSHAgent {
         return answer
     }
 
-    /// Returns the algorithm name followed by the signature. For a certificate, the algorithm name is that of the
-    /// certified key, not the certificate's type.
+    /// Signs `data`, and returns the algorithm name followed by the signature. For a certificate, the algorithm name
+    /// comes from the key inside the certificate, not from the certificate's type.
     private func signature(of data: ByteBuffer, by key: [UInt8]) -> NonBlockingResult<ByteBuffer> {
         guard let signer = signers.first(where: { $0.signer.offeredKey.blob == key })?.signer else {
             return .failed(.noKey)

@@ -1,11 +1,12 @@
 import NIOCore
 import NIOPosix
 
-/// Relays bytes between the `ssh` program and a server. So `ssh` reaches the server as Evenkeel does: with the same
-/// address, jump hosts and ProxyCommand. Use the relay on one event loop only.
+/// Relays bytes between the `ssh` program and a server. Evenkeel opens the connection, so its own address, jump hosts
+/// and ProxyCommand apply to `ssh` too. Use the relay on one event loop only.
 ///
-/// The server sends its host key unencrypted. The relay checks that key by the same rules as for libssh2, before `ssh`
-/// sees it. `ssh` then verifies that the server owns that key.
+/// The server sends its host key unencrypted, so the relay can read the key. The relay checks the key by the same rules
+/// as for a libssh2 connection. Only then does `ssh` get the key, and verify that the server has the matching private
+/// key.
 final class HostKeyCheckingRelay: SSHTransportDelegate {
     let endpoint: SSHEndpoint
     let loop: any EventLoop
@@ -27,7 +28,8 @@ final class HostKeyCheckingRelay: SSHTransportDelegate {
     private var isTransportClosed = false
     private var login: EventLoopPromise<Void>?
     private var deadline: Scheduled<Void>?
-    /// The reason why the login failed. Nil if only `ssh` knows the reason.
+    /// The reason why the login failed. Nil if the relay has seen no error itself; only the `ssh` program then knows
+    /// the reason.
     private var cause: (any Error)?
 
     init(_ endpoint: SSHEndpoint, on loop: any EventLoop, verifyHostKey: @escaping (SSHPublicKey) throws -> Void) {
@@ -115,7 +117,7 @@ final class HostKeyCheckingRelay: SSHTransportDelegate {
         }
     }
 
-    /// Polls for the control socket. Its creation is the only sign that `ssh` has logged in.
+    /// Polls until `ssh` has created its control socket. This socket is the only sign of a successful login.
     private func waitForControlSocket(_ master: String, _ limit: Duration, isLoggingIn: Bool = false) {
         guard login != nil else { return }
         if POSIXCalls.exists(master) {
@@ -146,7 +148,7 @@ final class HostKeyCheckingRelay: SSHTransportDelegate {
         ended.succeed()
     }
 
-    /// The error that corresponds to the last line of the standard error of `ssh`.
+    /// The error to report after `ssh` has exited. It is derived from the last line that `ssh` wrote to standard error.
     private var exitError: SSHError {
         let errorLine = process?.lastErrorLine ?? ""
         if let methods = errorLine.firstRange(of: "Permission denied (") {

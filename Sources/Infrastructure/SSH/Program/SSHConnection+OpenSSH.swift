@@ -40,7 +40,8 @@ extension SSHConnection {
         defer { listener.close(promise: nil) }
         let relay = try await route.open { loop in
             let relay = HostKeyCheckingRelay(endpoint, on: loop) { key in
-                // Skip Evenkeel's own check for a host certificate: the `ssh` program checks host certificates itself.
+                // If the server sends a host certificate instead of a plain key, skip Evenkeel's check. The `ssh`
+                // program checks host certificates itself.
                 guard !key.type.hasSuffix(SSHUserCertificate.suffix) else { return }
                 try hostKeys.verify(key, of: endpoint)
                 try files.write(hostKeys.knownHosts, about: endpoint)
@@ -62,7 +63,8 @@ extension SSHConnection {
         return relay
     }
 
-    /// Connects to the control socket of `ssh`, which carries all channels. Closing this connection ends `ssh`.
+    /// Connects to the control socket of the `ssh` process. All SSH channels go through this socket. Closing this
+    /// connection ends the `ssh` process.
     private static func open(
         _ master: String,
         of relay: NIOLoopBound<HostKeyCheckingRelay>

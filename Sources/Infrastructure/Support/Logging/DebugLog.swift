@@ -1,8 +1,9 @@
 import Logging
 
-/// Writes entries to the log of `--debug` and `--log-file`. Without these options, the entries are not even built.
+/// Writes entries to the debug log, which `--debug` or `--log-file` turns on. If the log is off, the entries are not
+/// even built.
 ///
-/// Fields must not contain secrets: pass names and numbers, but no URLs, scripts or output.
+/// The fields of an entry must not contain secrets. Pass names and numbers, but no URLs, scripts or output.
 package enum DebugLog {
     private static let logger = Logger(label: "evenkeel")
 
@@ -20,8 +21,8 @@ package enum DebugLog {
         logger.debug("\(event)", error: error, metadata: metadata, source: component)
     }
 
-    /// Writes an error that Evenkeel does not show to the user to the debug log. A cancellation is not logged, because
-    /// it is not a failure.
+    /// Writes an error to the debug log. Use it for errors that are not shown to the user. A cancellation is not
+    /// logged, because it is not a failure.
     package static func dropped(_ error: any Error, file: String = #fileID, line: UInt = #line) {
         guard logger.logLevel <= .debug, !(error is CancellationError) else { return }
         record("error", "dropped", ["at": "\(file):\(line)"], error: error)

@@ -34,7 +34,8 @@ enum ErrorSummary {
         return parts.isEmpty ? "" : "(\(parts.joined(separator: ", ")))"
     }
 
-    /// Returns the value as text for the debug log. Nil if the value could contain a secret, as any string could.
+    /// Returns the value as text for the debug log. Nil if the value could contain a secret. Any string could contain
+    /// one.
     private static func safeText(of value: Any) -> String? {
         let mirror = Mirror(reflecting: value)
         if mirror.displayStyle == .optional { return mirror.children.first.flatMap { safeText(of: $0.value) } }

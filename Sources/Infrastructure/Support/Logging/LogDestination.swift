@@ -40,7 +40,8 @@ package struct LogDestination: Sendable {
     /// True if log lines appear on a terminal.
     package var isTerminal: Bool { descriptors.contains { isatty($0) == 1 } }
 
-    /// Turns the debug log on. swift-log allows this once in a process, before the first entry.
+    /// Turns the debug log on. Call this method only once per process, before the first log entry, as swift-log
+    /// requires.
     package func activate() {
         Self.active.withLock { $0 = self }
         LoggingSystem.bootstrap { _ in LineLogHandler(destination: self) }

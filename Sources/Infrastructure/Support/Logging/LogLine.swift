@@ -8,7 +8,7 @@ package struct LogLine {
     var event: String
     var fields: [String: String]
 
-    /// The order in which these keys appear in a log line. Keys that are not in this list come first, in alphabetical
+    /// The order of the `KEY=VALUE` fields in a log line. Keys that are not in this list come first, in alphabetical
     /// order.
     private static let keyOrder = [
         "node", "step", "purpose", "method", "server", "path", "status", "exit", "attempt", "delay", "duration",

@@ -8,14 +8,13 @@ package struct DrainResult: Encodable, Sendable {
     var node: String
     /// The removed pods, in the order in which they disappeared.
     var podsGone: [String]
-    /// The pods that were deleted in spite of their PDBs. The user had allowed this with a waiver (an explicit
-    /// acceptance of the risk).
+    /// The pods that were deleted in spite of their PDBs. The user had explicitly accepted this risk.
     var podsDeleted: [String]
     /// The number of eviction requests that the API refused temporarily.
     var refusals: Int
     var seconds: Double
-    /// The words that the orchestrator uses for pods, PDBs and so on in messages. For example, Docker Swarm calls a pod
-    /// a task.
+    /// The orchestrator's own words for pods, PDBs and so on, for use in messages. For example, Docker Swarm calls a
+    /// pod a task.
     private let terms: OrchestratorWording
 
     private enum CodingKeys: CodingKey {

@@ -2,8 +2,8 @@ import BackendAPI
 package import ClusterModel
 import Planning
 
-/// Wraps a cluster's API for a manual drain. The cordon is recorded as made by the user, not by a run, and the node
-/// stays cordoned after the drain. A node that is already cordoned is drained too.
+/// Wraps a cluster's API for a manual drain. Evenkeel records who has cordoned a node, and this wrapper records the
+/// user instead of a run. The node stays cordoned after the drain. A node that is already cordoned can be drained too.
 struct ManualDrainClient: ClusterMaintenanceAPI {
     let base: any ClusterMaintenanceAPI
     let node: String
@@ -47,8 +47,8 @@ struct ManualDrainClient: ClusterMaintenanceAPI {
     func releaseLease(holder: String) async throws { try await base.releaseLease(holder: holder) }
 }
 
-/// Checks against the live cluster that the node's pods fit on other nodes. It is no problem if the node is already
-/// cordoned.
+/// Checks against the live cluster that the node's pods fit on other nodes. The check also accepts a node that is
+/// already cordoned.
 struct ManualDrainValidator: WaveValidator {
     let node: String
     let proof: LiveWaveValidator

@@ -36,7 +36,8 @@ package struct NodeDrain: Sendable {
 
     /// Returns the executor that performs the drain.
     ///
-    /// - Parameter wasCordoned: true if the node was already cordoned before the drain. Such a node stays cordoned.
+    /// - Parameter wasCordoned: true if the node was already cordoned before the drain. The existing cordon is then
+    ///   never removed.
     package func run(
         on control: any ClusterMaintenanceAPI,
         journal: any RunJournal,
@@ -85,8 +86,8 @@ extension RunMetadata {
     ) throws {
         let moment = "\(now)".prefix(19).filter { $0.isNumber }
         var plan = plan
-        // The plan has no wave if a PDB blocks the drain at the moment. Add a wave with the node anyway. Otherwise the
-        // node would be missing from the run's history, which lists only the nodes of the waves.
+        // If a PDB blocks the drain at the moment, the plan has no wave. But the run's history lists only nodes that
+        // are in a wave. So add a wave with the node anyway.
         if plan.waves.isEmpty { plan.waves = [plan.wave(emptying: node)] }
         self.init(
             id: "drain-\(node)-\(moment)-\(process)",
@@ -99,7 +100,7 @@ extension RunMetadata {
 }
 
 extension Plan {
-    /// Returns the only wave of a drain.
+    /// Returns the wave that drains `node`. A manual drain has only this one wave.
     fileprivate func wave(emptying node: String) -> Wave {
         Wave(number: 1, rounds: waves.first?.rounds ?? 1, nodes: [node], moves: [])
     }

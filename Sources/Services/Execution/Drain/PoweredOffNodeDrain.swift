@@ -60,7 +60,8 @@ package struct PoweredOffNodeDrain: Sendable {
         note: (String) -> Void
     ) async throws -> PoweredOffNodeDrainResult {
         try await journal.begin(record)
-        // Record the evidence that the machine is off in the journal, before any action that relies on this evidence.
+        // The later actions are safe only if the node is powered off. So first record the evidence for that in the
+        // journal.
         try await write(.declaredPoweredOff(node: node.name, evidence: proof))
         do {
             if let member = try await control.removeMember(of: node.name) {
@@ -122,7 +123,7 @@ package struct PoweredOffNodeDrainResult: Encodable, Sendable {
     var apiVersion = "evenkeel/v1"
     var kind = "DeadNode"
     var node: String
-    /// The evidence that the machine is off.
+    /// A description of the evidence that the node is powered off.
     var proof: String
     var podsRemoved: [String]
     /// True if the Node object was deleted.

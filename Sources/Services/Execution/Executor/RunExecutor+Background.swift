@@ -38,8 +38,8 @@ extension RunExecutor {
     }
 
     func takeLease() async throws {
-        // When this process takes a run over from another computer, it waits for the Lease a little longer than the
-        // Lease duration. If the previous Evenkeel process has crashed, its Lease becomes free only when it expires.
+        // This process may be taking the run over from another computer. If the previous Evenkeel process has crashed,
+        // its Lease becomes free only when it expires. So wait for the Lease a little longer than the Lease duration.
         let end = time.now + setup.leaseDuration + .seconds(5)
         while true {
             let outcome = try await control.acquireLease(holder: setup.holder, duration: setup.leaseDuration)
@@ -51,19 +51,18 @@ extension RunExecutor {
         }
     }
 
-    /// Reads the fencing token, which is the time at which this process acquired the Lease. The token is sent to the
-    /// nodes with the playbook scripts. A node can then reject the scripts of an earlier Lease holder, whose token is
-    /// smaller.
+    /// Reads the fencing token: the time when this process acquired the Lease. The token is sent to the nodes with the
+    /// playbook scripts. An earlier Lease holder has a smaller token, so a node can recognize and reject its scripts.
     private func readToken() async {
         leaseConfirmedAt = time.now
         token = await tryOrLog { try await control.leaseAcquireTime() }?.milliseconds
     }
 
-    /// True if the run may proceed: it holds Evenkeel's Lease (its lock on the cluster), or needs no Lease at the
+    /// True if the run holds Evenkeel's Lease (its lock on the cluster). Also true if the run needs no Lease at the
     /// moment.
     ///
-    /// A run that waits for its maintenance window releases the Lease, so that other runs can work. When the window
-    /// opens, the run waits until the Lease is free.
+    /// A run releases the Lease while it waits for its maintenance window, so that other runs can work. When the window
+    /// opens, the run waits until the Lease is free again.
     func hasLease() async throws -> Bool {
         switch lease {
         case .held: return true
@@ -71,8 +70,9 @@ extension RunExecutor {
         case .released:
             if stateMachine.isIdle(at: time.now, for: .zero) { return true }
             if stateMachine.stopReason != nil {
-                // The run is stopping and does not hold the Lease, so stop saving the run's state in the cluster. The
-                // saved state lets another computer finish work in progress, and this run has none.
+                // The run is stopping and does not hold the Lease, so stop saving the run's state in the cluster.
+                // Another computer would need that state only to finish interrupted work. This run has no work in
+                // progress.
                 stateWriter = nil
                 return true
             }

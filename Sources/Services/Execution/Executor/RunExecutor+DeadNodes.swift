@@ -4,8 +4,8 @@ import Rollout
 
 /// Handles nodes whose machine is powered off.
 extension RunExecutor {
-    /// Removes the pods from a powered-off node, and returns the events for the journal. The result is empty if the run
-    /// cancels the removal before it is complete.
+    /// Removes the pods from a powered-off node, and returns the events for the journal. Returns no events if the run
+    /// cancels the removal early.
     func evacuate(_ node: String) async throws -> [RunEvent] {
         guard let deadNodes else {
             let reason = "its machine is off, and this cluster's dead nodes cannot be emptied from here"

@@ -5,7 +5,7 @@ import Rollout
 /// Starts the maintenance of nodes before their planned wave, while nodes of an earlier wave are still in maintenance.
 extension RunExecutor {
     /// Checks against the live cluster which candidate nodes can safely be drained now, before their planned wave.
-    /// Returns one journal event for each such node, which starts the node's maintenance.
+    /// Returns one journal event for each such node. Recording this event starts the node's maintenance.
     func validateEarlyStarts(_ candidates: [String]) async throws -> [RunEvent] {
         guard let cluster = stateMachine.cluster else { return [] }
         return try await safeEarlyStarts(among: candidates, in: cluster).map {
@@ -13,11 +13,11 @@ extension RunExecutor {
         }
     }
 
-    /// Reorders the waves when the current wave is blocked, so that nodes that can be drained now come first.
+    /// Reorders the waves when the current wave is blocked. Nodes that can be drained now move to the front.
     ///
     /// - Parameter reason: why the current wave cannot start.
-    /// - Returns: the event with the new waves. Nil if no other node can be drained now, or if the waves must keep
-    ///   their order.
+    /// - Returns: the journal event with the new waves. Nil if no other node can be drained now, or if the waves must
+    ///   keep their order.
     func startOtherNodes(insteadOf wave: Wave, _ reason: String) async throws -> [RunEvent]? {
         let candidates = stateMachine.alternativeNodes(for: wave)
         guard !candidates.isEmpty, let cluster = stateMachine.cluster else { return nil }
@@ -56,7 +56,8 @@ extension RunExecutor {
         return try await quorum?.obstacle(toLeaving: leaving, in: cluster.snapshot) == nil ? earlyStarts : []
     }
 
-    /// Returns the health of the workloads that have pods on the node.
+    /// Returns the health of the workloads that have pods on the node in `earlyStart`. This node's maintenance starts
+    /// before its planned wave.
     private func health(around earlyStart: EarlyStart, in cluster: WatchedClusterCache) -> [WorkloadHealth] {
         let concerned = Set(cluster.pods(on: earlyStart.node).filter(\.isEvictable).compactMap(\.workload))
         let healthy = cluster.healthyPods

@@ -78,7 +78,7 @@ extension RunExecutor {
         return []
     }
 
-    /// Describes for users how the new waves differ from the old ones.
+    /// Describes for the user how the replanned `waves` differ from the run's remaining waves.
     private func difference(from waves: [PlannedWave]) -> String {
         let before = stateMachine.spec.waves[stateMachine.waveIndex...]
         var parts: [String] = []
@@ -102,9 +102,9 @@ extension RunExecutor {
     private func admission(of number: Int, in cluster: WatchedClusterCache, _ waiting: Set<PodID>) -> RunEvent {
         let healthy = cluster.healthyPods.filter { $0.key.mayKeepReplicas }
         let waiting = podsWaitingForNode(on: stateMachine.wave?.nodes ?? [], in: cluster, waiting)
-        // The healthy pod counts at the start of a wave show later whether pods are missing. If the run is resumed with
-        // cordoned nodes, keep the counts from before the drain of those nodes. New counts would be too low, because
-        // some pods are already evicted.
+        // At the start of a wave, the run records each workload's number of healthy pods. Later it compares with these
+        // counts to detect missing pods. A resumed run may already have evicted pods from cordoned nodes, so new counts
+        // would be too low. In that case, keep the counts from before the evictions.
         let before = stateMachine.cordonedNodes.isEmpty ? [:] : stateMachine.baseline
         let baseline = healthy.merging(before) { max($0, $1) }.sorted { $0.key < $1.key }.map {
             WorkloadHealth(workload: $0.key, healthy: $0.value, waiting: waiting[$0.key])
@@ -112,11 +112,11 @@ extension RunExecutor {
         return .waveAdmitted(wave: number, healthy: baseline)
     }
 
-    /// Counts, by workload, the pods that stay down until these nodes are back in service. There are three kinds of
-    /// such pods:
-    /// - The pods in `proven`, for which the validation of the wave found no other node.
-    /// - Pods that can only run on their own node.
-    /// - Pods whose downtime the user has explicitly accepted (with a waiver).
+    /// Counts, by workload, the pods that will stay down until `nodes` are back in service. A pod counts in three
+    /// cases:
+    /// - The validation of the wave found no other node for the pod. The parameter `proven` lists these pods.
+    /// - The pod can run only on its own node.
+    /// - The user has explicitly accepted the pod's downtime.
     func podsWaitingForNode(
         on nodes: [String],
         in cluster: WatchedClusterCache,
@@ -300,10 +300,10 @@ extension RunExecutor {
         }
     }
 
-    /// Checks whether the node's machine was replaced, which a different machine ID shows. If so, returns events that
-    /// reset the completed playbook steps, so that the steps run again on the new machine.
+    /// Checks whether the node's server was replaced: a new server has a different machine ID. The playbook steps must
+    /// then run again on the new server.
     ///
-    /// - Returns: nil if the machine is the same.
+    /// - Returns: the events that mark the completed steps as undone. Nil if the machine ID is unchanged.
     private func resetIfMachineReplaced(_ identity: MachineIdentity, on node: String) -> [RunEvent]? {
         guard let progress = stateMachine.nodes[node], progress.stepsDone > 0, let known = progress.machineID,
             !identity.machineID.isEmpty, identity.machineID != known
@@ -318,8 +318,8 @@ extension RunExecutor {
         }
     }
 
-    /// Handles a node that has refused a script, because the node has seen a larger fencing token than this run's. A
-    /// fencing token is the time at which a process acquired the Lease.
+    /// Handles a node that has refused a script because of its fencing token. Each script carries this token: the time
+    /// when its process acquired the Lease. A node refuses a script if it has already seen a larger token.
     ///
     /// A larger token has two possible causes: another process has taken the Lease, or a clock was set back. If this
     /// run still holds the Lease, the run continues with a new token.

@@ -10,8 +10,8 @@ extension RunExecutor {
 
     /// Handles an API error during an action of the run. If the API was unreachable, the action is retried.
     ///
-    /// Any other error stops the run, because the API may refuse further requests too. Before it stops, the run
-    /// finishes the nodes whose maintenance has begun, and uncordons its other nodes.
+    /// Any other error stops the run, because the API may refuse further requests too. The run first completes the
+    /// maintenance that is already in progress. It also uncordons the other nodes that it has cordoned.
     func handleError(_ error: ClusterAPIError, of effect: RunEffect) async throws {
         if case .unreachable(let reason) = error {
             reportWait(.unreadable(reason: reason))
@@ -31,8 +31,8 @@ extension RunExecutor {
 
     private func consequences(of error: ClusterAPIError, for effect: RunEffect) -> [RunEvent] {
         if stateMachine.stopReason == nil { return [.drifted(reason: "\(error)")] }
-        // The run is already stopping, so only record the failure, and do not retry the action. `.steer` is the action
-        // that updates `PreferNoSchedule` taints.
+        // The run is already stopping, so only record the failure, and do not retry the failed action. The action
+        // `.steer` updates the `PreferNoSchedule` taints of nodes.
         if case .steer(let nodes, _, _) = effect { return [.steered(nodes: nodes, failure: "\(error)")] }
         guard let node = effect.node else { return [] }
         if stateMachine.isAborting { return [.leftCordoned(node: node, reason: "\(error)")] }

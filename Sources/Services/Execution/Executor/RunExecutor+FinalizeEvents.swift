@@ -4,8 +4,8 @@ import Support
 
 /// Handles nodes that are removed permanently, and uncordoned nodes that need some time before they accept pods.
 extension RunExecutor {
-    /// Does the work that must be complete before an event is written to the journal. For example, the event `finished`
-    /// is written only when all uncordoned nodes accept pods again.
+    /// Some events may be written to the journal only after extra work. This method does that work. For example, before
+    /// the event `.finished`, it waits until all uncordoned nodes accept pods again.
     ///
     /// - Returns: the event to write. If the work fails, an event that reports the failure.
     func finalize(_ event: RunEvent) async throws -> RunEvent {
@@ -21,8 +21,8 @@ extension RunExecutor {
         }
     }
 
-    /// Returns the playbook script that an earlier Evenkeel process started on the node, if that script is still
-    /// executing. When an aborted run leaves the node cordoned, its message mentions this script.
+    /// An earlier Evenkeel process may have started a playbook script on the node. Returns that script if it is still
+    /// executing. If an abort leaves the node cordoned, the message to the user names the script.
     private func leftoverScript(on node: String) async -> RunningScript? {
         guard stateMachine.nodes[node]?.stepBegan == true, let job = setup.jobs[node], let step = job.steps.first else {
             return nil
@@ -34,9 +34,9 @@ extension RunExecutor {
         }
     }
 
-    /// Stops everything that still runs on a node that is permanently removed from service, such as the daemon tasks of
-    /// Amazon ECS. Normally Evenkeel stops such tasks before the node's first playbook step. But a node that is removed
-    /// may have no playbook steps.
+    /// Prepares a node for its permanent removal: stops whatever still runs on it, such as Amazon ECS daemon tasks.
+    /// Normally Evenkeel stops such tasks before the node's first playbook step. But a removal may have no playbook
+    /// steps, so the tasks are stopped here.
     private func retire(_ node: String) async throws -> RunEvent {
         do {
             try await control.closeForMaintenance(node: node, owner: setup.run.id)
@@ -51,10 +51,11 @@ extension RunExecutor {
         if let reason = try await awaitReturns() { report(.notice(reason)) }
     }
 
-    /// Waits until the uncordoned nodes accept pods again. The run must wait now, because after its end no Evenkeel
-    /// process would finish returning these nodes to service. Ctrl-C ends the waiting.
+    /// Waits until the uncordoned nodes accept pods again. Ctrl-C ends the waiting.
     ///
-    /// - Returns: a message that names the nodes that are not back, and what the user can do; nil if all are back.
+    /// The run must not end earlier. After its end, no Evenkeel process would finish returning these nodes to service.
+    ///
+    /// - Returns: nil if all nodes accept pods. Otherwise a message that names the other nodes and gives advice.
     private func awaitReturns() async throws -> String? {
         guard lease == .held else { return nil }
         do {

@@ -3,8 +3,8 @@ import Config
 import Rollout
 import Support
 
-/// Waits for gates. A gate is a health check from the settings that must pass before the run continues. The run waits
-/// until the check has kept passing for the configured time, or until the check's timeout.
+/// Waits for gates. A gate is a health check from the settings, and must pass before the run continues. The check must
+/// pass without interruption for a configured time. The run stops waiting at the check's timeout.
 extension RunExecutor {
     private static let pause: Duration = .seconds(5)
 

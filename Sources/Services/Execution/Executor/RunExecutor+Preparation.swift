@@ -44,7 +44,8 @@ extension RunExecutor {
         )
     }
 
-    /// Returns the versions that the node is upgraded through. Each version may need its own images and packages.
+    /// Returns each version in the node's upgrade, including intermediate versions. Each version may need its own
+    /// images and packages.
     private func versions(of node: String) -> [Version?] {
         let versions = stateMachine.spec.waves.filter { $0.nodes.contains(node) }.map(\.version)
         return versions.isEmpty ? [nil] : versions

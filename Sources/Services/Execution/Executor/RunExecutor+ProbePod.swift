@@ -10,8 +10,8 @@ extension RunExecutor {
     /// If the test pod has not started after this time, Evenkeel reads the pod's Kubernetes Events to find the reason.
     /// The Events are not read earlier, because reading them costs an extra API request.
     private static let explanationDelay: Duration = .seconds(3)
-    /// The timeout for the test pod to start, if the node's playbook steps were undone or the run was aborted. In other
-    /// cases, the setting `timeouts.nodeReady` applies.
+    /// Before a node is uncordoned, a test pod must start on it. This timeout for the pod applies after the node's
+    /// playbook steps were undone, or after an abort. In other cases, the setting `timeouts.nodeReady` applies.
     private static let undoTimeout: Duration = .seconds(60)
 
     /// Starts a test pod on the node, and waits until the pod has started.

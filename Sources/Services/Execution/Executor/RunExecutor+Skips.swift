@@ -23,9 +23,9 @@ extension RunExecutor {
 
     /// Runs a playbook step until it ends, or until a user skips the node.
     ///
-    /// On a skip, the step's script is asked to terminate, and the step's undo script may run afterwards. Normally the
-    /// run waits for both scripts to end. The run does not wait if no script is executing, as during a reboot, or if
-    /// the node does not answer.
+    /// If a user skips the node, Evenkeel asks the step's script to terminate. The step's undo script may run
+    /// afterwards. Normally the run waits for both scripts to end. The run stops waiting if the node does not answer,
+    /// or if no script is executing, for example during a reboot.
     ///
     /// - Throws: ``PlaybookStepSkippedError`` if the run stopped waiting for the step, and any error from `body`.
     func runSkippableStep(
@@ -51,11 +51,11 @@ extension RunExecutor {
         }
     }
 
-    /// Terminates the script on the node each time a user asks to skip the node. Returns when a request finds no script
-    /// to terminate.
+    /// Terminates the node's current playbook script each time a user asks to skip the node. The first request
+    /// terminates the step's own script. The step's undo script may run next, and a second request terminates that
+    /// script.
     ///
-    /// The first request terminates the step's own script. A second request terminates the undo script that runs
-    /// afterwards.
+    /// This method returns when a request comes and no script is executing.
     private func endScripts(
         on node: String,
         _ step: PlaybookStep,

@@ -6,11 +6,11 @@ import Rollout
 extension RunExecutor {
     private static let maxConcurrentTaintRequests = 16
 
-    /// Updates the `PreferNoSchedule` taints that keep pods away from nodes that still await maintenance. Adds the
-    /// taint to the nodes in `mark`, and removes it from the nodes in `unmark`.
+    /// Adds a `PreferNoSchedule` taint to the nodes in the list `mark`, and removes it from those in `unmark`. The
+    /// taint keeps evicted pods away from nodes that still await maintenance.
     ///
-    /// A failure to add a taint is only recorded: at worst, some pods move twice. A failure to remove a taint throws an
-    /// error.
+    /// If adding a taint fails, the failure is only recorded: at worst, some pods are evicted twice. If removing a
+    /// taint fails, an error is thrown.
     func steer(_ nodes: [String], mark: [String], unmark: [String]) async throws -> [RunEvent] {
         let (control, owner) = (control, setup.run.id)
         let failures = try await forEachNode(mark) { node in

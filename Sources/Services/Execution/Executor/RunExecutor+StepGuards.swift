@@ -9,9 +9,8 @@ import Support
 ///
 /// The checks run before each script, not once for each step, because an earlier script may have taken a long time.
 extension RunExecutor {
-    /// A playbook script may start only if the run's last check of its Lease is not older than this time. This time
-    /// plus the script's startup time is shorter than the Lease duration. So the Lease cannot expire between the check
-    /// and the start of the script.
+    /// A playbook script may start only if the run has confirmed its Lease within this time. The Lease duration is
+    /// longer than this time plus the script's startup time. So the Lease cannot expire before the script has started.
     private static let freshness: Duration = .seconds(5)
     private static let pause: Duration = .seconds(5)
 
@@ -38,8 +37,8 @@ extension RunExecutor {
         )
     }
 
-    /// Returns the journal event for something that happens during a playbook step, such as a retry. Nil if the journal
-    /// does not record it.
+    /// Converts an activity during a playbook step, such as a retry, to a journal event. Nil if the journal does not
+    /// record this kind of activity.
     private static func event(for activity: StepActivity, on node: String) -> RunEvent? {
         switch activity {
         case .notice(let step, let text): .stepNotice(node: node, step: step, text: text)
@@ -49,11 +48,13 @@ extension RunExecutor {
         }
     }
 
-    /// Confirms that the run still holds the Lease. While the API is unreachable, this method waits and no script
-    /// starts. The reason is that another process may have taken the Lease, and may be working on the same node.
+    /// Confirms that the run still holds the Lease.
     ///
-    /// - Throws: `FatalRunError.leaseLost`, or `PlaybookStepRefusedError` if the run stops or skips the node in the
-    ///   meantime.
+    /// While the API is unreachable, another process could take the Lease and work on the same node. So this method
+    /// waits until the API answers, and no script starts during that time.
+    ///
+    /// - Throws: `FatalRunError.leaseLost` if the Lease is lost. `PlaybookStepRefusedError` if the run stops or skips
+    ///   the node while this method waits.
     private func requireLease(on node: String) async throws {
         let wasSuspended = time.now.since(leaseConfirmedAt) > setup.leaseDuration
         while time.now.since(leaseConfirmedAt) > Self.freshness {
@@ -131,8 +132,8 @@ extension RunExecutor {
 
     /// Reports why a playbook step cannot start yet, and sleeps briefly.
     ///
-    /// - Throws: `PlaybookStepRefusedError` if the deadline has passed, or if the node is being skipped. Also if the
-    ///   run is stopping, unless the run must finish this node first.
+    /// - Throws: `PlaybookStepRefusedError` if the deadline has passed, the node is being skipped, or the run is
+    ///   stopping. Exception: a stopping run keeps waiting if it must still finish this node's maintenance.
     private func wait(on node: String, because reason: String, until deadline: Instant?) async throws {
         let isNeedless = stateMachine.nodes[node]?.isUntouched ?? true
         let isOver = stateMachine.isHurried || stateMachine.stopReason != nil && isNeedless
@@ -172,7 +173,8 @@ struct PlaybookStepRefusedError: Error {
 struct SSHAddressMismatchError: Error, CustomStringConvertible {
     var node: String
     var host: String
-    /// The node that the SSH address actually leads to, if that machine is a node of this cluster.
+    /// The name of the other cluster node that answered at the SSH address. Nil if the machine that answered is not a
+    /// node of this cluster.
     var other: String?
 
     var description: String {
@@ -182,11 +184,12 @@ struct SSHAddressMismatchError: Error, CustomStringConvertible {
 }
 
 extension MachineIdentity {
-    /// True if this machine is the one that the Node object describes. Compares the machine ID and the boot ID that
-    /// were read over SSH with those in the Node object. An ID that is missing on either side is not compared.
+    /// Checks that SSH has reached the right server for `node`. The machine ID and the boot ID were read over SSH, and
+    /// are compared with the Node object. An ID is ignored if it is missing on either side.
     ///
-    /// - Parameter sinceBoot: true if the run cannot have rebooted the machine yet, so that the boot IDs should be
-    ///   equal. The boot ID is needed because machines made from one image may share a machine ID.
+    /// Servers made from one image may share a machine ID. Only the boot ID can tell such servers apart.
+    ///
+    /// - Parameter sinceBoot: true if the run cannot have rebooted the node yet. The boot IDs should then be equal.
     func isMachine(of node: Node, in cluster: Cluster, sinceBoot: Bool) -> Bool {
         if !bootID.isEmpty, bootID == node.bootID { return true }
         if machineID.isEmpty || node.machineID.isEmpty {

@@ -5,8 +5,8 @@ import Support
 
 /// Stores a copy of the run's state in the cluster, in addition to the journal.
 extension RunExecutor {
-    /// Checks that the local journal is not older than the copy of the run's state in the cluster. Runs before any
-    /// write to the cluster, even before the Lease is taken.
+    /// Throws if the local journal is older than the copy of the run's state in the cluster. This check comes before
+    /// any write to the cluster, even before the Lease is taken.
     ///
     /// - Throws: `FatalRunError.takenOver` if another computer has continued this run, or `.journalTruncated` if this
     ///   journal has lost entries.

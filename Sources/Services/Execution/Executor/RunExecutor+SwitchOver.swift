@@ -1,11 +1,11 @@
 package import ClusterModel
 import Rollout
 
-/// A function that moves the primary role to another pod of the workload, for example another database replica.
-/// `successor` is a healthy pod, if possible on a node that needs no more maintenance. `successor` is nil if there is
-/// no such pod.
+/// A function that moves the primary role to another pod, for example to another database replica. It returns the
+/// reason for a failure, or nil on success.
 ///
-/// Returns the reason for a failure, or nil on success.
+/// `successor` is a healthy pod of the same workload, or nil if there is none. A pod is preferred as successor if its
+/// node needs no more maintenance.
 package typealias PrimarySwitchover = @Sendable (_ primary: Pod, _ successor: Pod?) async throws -> String?
 
 extension RunExecutor {

@@ -34,8 +34,9 @@ extension RunExecutor {
         let before = waits
         waits = CurrentWaitReasons()
         waits.run = stateMachine.wait().map { wait in
-            // For the start of the waiting, take the earlier of two times: from the previous check, and from the state
-            // machine. The state machine's time can be too late if a change in the cluster made the run wait.
+            // Decide since when the run has been waiting. The state machine's start time can be too late if a change in
+            // the cluster caused the waiting. So keep the start time from the previous call of this method, if that
+            // time is earlier.
             WaitDescription(wait.reason, since: min(before.run?.since ?? now, wait.since), until: wait.until)
         }
         for node in stateMachine.nodeCounts().unrecovered {
@@ -55,8 +56,8 @@ extension RunExecutor {
         report(.status(status()))
     }
 
-    /// Stops the "waiting for …" messages that this event makes obsolete. For example, after an event that shows
-    /// progress on a node, the node is no longer reported as waiting.
+    /// Stops repeating a "waiting for …" message when an event shows that the waiting is over. For example, if the
+    /// event shows progress on a node, the messages about that node stop.
     func endWait(after event: RunEvent) {
         if case .gatePassed(let gate, _) = event { waitThrottle.gateOpened(gate) }
         guard let node = event.node, setup.isWatched, !event.isReadinessChange else { return }
@@ -67,7 +68,7 @@ extension RunExecutor {
     }
 }
 
-/// What the run and each of its nodes were waiting for at the last check.
+/// What the run and each of its nodes are waiting for. Updated every few seconds.
 struct CurrentWaitReasons {
     var run: WaitDescription?
     var nodes: [String: WaitDescription] = [:]

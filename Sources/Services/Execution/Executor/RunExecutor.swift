@@ -8,8 +8,8 @@ package import Support
 package actor RunExecutor {
     let setup: RunSetup
     let control: any ClusterMaintenanceAPI
-    /// Checks that the cluster's API still answers. This detects a watch that has silently stopped delivering changes.
-    /// Nil if the watch of this orchestrator always reports its own failure.
+    /// Checks that the cluster's API still answers. Without this check, a watch could stop delivering changes without
+    /// any error. Nil if the check is not needed, because this orchestrator's watch always reports its failures.
     let livenessCheck: (@Sendable () async throws -> Void)?
     let shell: any NodeShell
     let journal: any RunJournal
@@ -23,8 +23,8 @@ package actor RunExecutor {
     let probePods: (any ProbePodAPI)?
     let switchOver: PrimarySwitchover?
     let report: @Sendable (RunUpdate) -> Void
-    /// Waits until inputs that arrive together, such as several watch events, are all in the queue. The state machine
-    /// can then make one decision for all of these inputs.
+    /// Several inputs, such as watch events, often arrive together. This function waits until they are all in the input
+    /// queue. The state machine can then make one decision for all of them.
     private let waitForPendingInputs: @Sendable () async -> Void
 
     var stateMachine: RunStateMachine
@@ -32,14 +32,14 @@ package actor RunExecutor {
     private var readiness = NodeReadyConditionTracker()
     var waitThrottle = WaitMessageThrottle()
     private var conditions: MaintenanceConditions
-    /// A compact form of the run's events, which is stored in the cluster so that another computer can continue the
-    /// run. Rebuilt from the journal when the run resumes.
+    /// A compact form of the run's events. It is stored in the cluster, so that another computer can continue the run.
+    /// When the run resumes, the value is rebuilt from the journal.
     var checkpoint = RunCheckpoint()
     var waits = CurrentWaitReasons()
     /// The reason why the next playbook step cannot start yet, by node. Kept only in memory, so it is lost when the run
     /// is resumed.
     var stepWaits: [String: WaitDescription] = [:]
-    /// The progress of the run when this process started or resumed it.
+    /// How far the run had progressed at the moment when this Evenkeel process started or resumed it.
     var start: RunStatus.SessionStart?
     nonisolated let steps = RunningStepTracker()
     var stateWriter: SharedRunStateWriter?
@@ -50,25 +50,26 @@ package actor RunExecutor {
     /// the run resumes.
     var proofFailure: String?
     var hasReportedPreparation = false
-    /// The UIDs of pods that are no longer the primary of their database, even if their labels still say so. Kept only
-    /// in memory.
+    /// The UIDs of database pods that have handed their primary role over to another pod. Their labels may still mark
+    /// them as primary. Kept only in memory.
     var formerPrimaries: Set<String> = []
-    /// The nodes seen in the cluster so far, used to report new ones. Nil before the first snapshot. Kept only in
-    /// memory.
+    /// The names of all nodes that the run has seen so far. The run uses them to report nodes that join the cluster.
+    /// Nil before the first snapshot. Kept only in memory.
     var knownNodes: Set<String>?
     var watchFreshness = WatchFreshness()
     var lease = RunLeaseState.held
-    /// The time of the last API request that confirmed that this run holds the Lease. Kept only in memory.
+    /// When the API last confirmed that this run holds the Lease. Kept only in memory.
     var leaseConfirmedAt = Instant(milliseconds: 0)
-    /// The fencing token: a number that grows with each new holder of the Lease, so that nodes can reject an earlier
-    /// holder's scripts. Read from the Lease. Nil if the backend has no such token.
+    /// The fencing token, which is sent to the nodes with each script. This number is read from the Lease, and grows
+    /// with each new Lease holder. So a node can reject the scripts of an earlier holder. Nil if the orchestrator
+    /// provides no such token.
     var token: Int64?
-    /// An ID that changes each time another computer takes the run over. It shows whether this computer is still the
-    /// one that executes the run. Read from the journal.
+    /// An ID that changes each time another computer takes the run over. The value here is read from the local journal.
+    /// A different ID in the cluster shows that this computer no longer executes the run.
     var ownershipID: String?
     /// The IDs of earlier runs that have ended. Read from the run state that is stored in the cluster.
     var endedRuns: [String] = []
-    /// The times at which timers will wake the state machine, the earliest first.
+    /// The times of the timers that will wake the state machine, the earliest first.
     private var ticks: [Instant] = []
 
     package init(
@@ -163,8 +164,8 @@ package actor RunExecutor {
         return .halted(reason: "\(error)")
     }
 
-    /// Keeps the journal's timestamps from going backwards if the system clock is set back. Maintenance windows and the
-    /// expiry of waivers (findings that the user has accepted) still use the system clock.
+    /// Keeps the journal's timestamps from going backwards if the system clock is set back. Two things still use the
+    /// system clock: maintenance windows, and the expiry of findings that the user has accepted.
     private func useMonotonicTime(after past: [RecordedEvent]) {
         let steady = JournalAlignedClock(time, notBefore: past.map(\.at).max())
         time = steady
@@ -226,8 +227,8 @@ package actor RunExecutor {
     /// the run.
     package var failedGate: String? { stateMachine.failedGate }
 
-    /// True if the run has halted as planned: after the last wave that the user requested, or until the next
-    /// maintenance window.
+    /// True if the run has halted as planned. Either the user asked to stop after a certain wave, or the run waits for
+    /// the next maintenance window.
     package var isDoneForNow: Bool { stateMachine.isDoneForNow }
 
     /// True if the run has halted, and is to be resumed in the next maintenance window.
@@ -241,7 +242,8 @@ package actor RunExecutor {
     /// Runs the main loop and its background tasks. The tasks end with the loop, and send their errors through the
     /// input queue.
     ///
-    /// The task group discards finished tasks. Keeping them would cost 0.5 MiB of memory for each node.
+    /// A `DiscardingTaskGroup` is used, so that finished tasks are freed. Keeping them would cost 0.5 MiB of memory for
+    /// each node.
     private func drive() async throws -> RunConclusion {
         try await withDiscardingTaskGroup { group -> Result<RunConclusion, any Error> in
             group.addTask { await tryOrLog { try await self.watchCluster() } }
@@ -279,8 +281,8 @@ package actor RunExecutor {
         }
     }
 
-    /// Starts a task for each action (effect) that the state machine requests, and records the requested events.
-    /// Repeats until the state machine requests nothing more.
+    /// Executes the requests (effects) of the state machine. For an action, such as an eviction, starts a task. For an
+    /// event, writes the event to the journal. Repeats until the state machine requests nothing more.
     ///
     /// - Returns: how the run has ended or halted; nil while the run continues.
     private func start(
@@ -373,8 +375,8 @@ package actor RunExecutor {
         if let event = readiness.event(for: node, inMaintenance: inMaintenance) { try await recordEvent(event) }
     }
 
-    /// Writes an event to the journal, applies the event to the state machine, and then reports the event. Starts no
-    /// further action: only the main loop does that.
+    /// Writes an event to the journal, applies the event to the state machine, and then reports the event. This method
+    /// does not start the actions that follow from the event. Only the run's main loop starts actions.
     func recordEvent(_ event: RunEvent) async throws {
         let instant = time.now
         reportEviction(event, at: instant)

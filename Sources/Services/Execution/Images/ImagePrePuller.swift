@@ -5,13 +5,13 @@ import Rollout
 package import Support
 import Synchronization
 
-/// Pulls the images of single-replica pods in advance, on the nodes to which the plan moves these pods. This shortens
-/// the downtime of their workloads.
+/// Shortens the downtime of single-replica workloads by pulling their images in advance. The plan names a target node
+/// for each evicted pod, and the images are pulled on that node.
 ///
-/// The pulls happen in the background, and the run never waits for them. A pull also makes the planned node more likely
-/// to get the pod, because the scheduler prefers nodes that have the image.
+/// The pulls happen in the background, and the run never waits for them. The scheduler prefers nodes that already have
+/// a pod's image. So a pull also makes it more likely that the pod goes to its target node.
 package final class ImagePrePuller: Sendable {
-    /// The planned move of a pod to another node, where the pod is the only healthy pod of its workload.
+    /// A planned move of a workload's only healthy pod to another node.
     struct OnlyHealthyPodMove: Hashable, Sendable {
         var workload: WorkloadID
         var from: String
@@ -19,7 +19,7 @@ package final class ImagePrePuller: Sendable {
     }
 
     private struct State: Sendable {
-        /// The moves whose images are still to be pulled, in the order of the plan.
+        /// The planned pod moves that still need an image pull on their target node, in the plan's order.
         var pending: [OnlyHealthyPodMove]
         /// The nodes that are cordoned.
         var cordonedNodes: Set<String> = []
@@ -60,7 +60,7 @@ package final class ImagePrePuller: Sendable {
     /// True if no images are left to pull.
     package var isEmpty: Bool { state.withLock { $0.pending.isEmpty } }
 
-    /// Returns the moves of pods that are the only healthy pod of their workload.
+    /// Returns the planned pod moves that affect the only healthy pod of a workload.
     static func singleReplicaMoves(of plan: Plan, in cluster: Cluster) -> [OnlyHealthyPodMove] {
         var healthy: [WorkloadID: Int] = [:]
         for pod in cluster.pods where pod.isHealthy {
@@ -105,8 +105,8 @@ package final class ImagePrePuller: Sendable {
         while !isEmpty, !Task.isCancelled {
             while let next = takeNext() { await prepare(next) }
             if isEmpty { return }
-            // Sleep until there is work again. The remaining images are needed on nodes that are cordoned now. These
-            // images are pulled after the nodes are uncordoned.
+            // All remaining images are needed on nodes that are cordoned now. Images are pulled on such a node only
+            // after it is uncordoned. So sleep until there is work again.
             for await _ in wakeSignal.stream { break }
         }
     }

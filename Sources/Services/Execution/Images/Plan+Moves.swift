@@ -2,8 +2,8 @@ package import ClusterModel
 package import Planning
 
 extension Plan {
-    /// Returns the plan with the expected target node of each pod that still has to move. A run that was taken over
-    /// from another computer has a plan without target nodes, so the target nodes are computed again.
+    /// Returns the plan with a target node for each pod that still has to move. Normally the plan already has these
+    /// target nodes. They are missing if the run was taken over from another computer, and are then computed again.
     ///
     /// - Parameter done: the nodes that are already drained.
     package func withMoves(in cluster: Cluster, but done: Set<String>, at now: Instant) -> Plan {

@@ -18,15 +18,17 @@ struct MaintenanceConditions {
         var text: String
     }
 
-    /// The maximum number of nodes that get the node condition which announces planned maintenance. Each such node
+    /// A node condition announces planned maintenance. At most this many nodes get the condition, because each node
     /// costs two API writes.
     private static let maxPlannedNodes = 100
-    /// A node's condition is updated only if the estimated start of its maintenance has shifted by at least this much.
+    /// A node condition shows the estimated start of the node's maintenance. The condition is updated only if the
+    /// estimate changes by at least this much.
     private static let tolerance: Duration = .seconds(1800)
 
     init(of run: String) { self.run = run }
 
-    /// Finds nodes with stale conditions that an earlier run left behind, so that the next update overwrites them.
+    /// An earlier run may have left outdated maintenance conditions on some nodes. Finds these nodes, so that the next
+    /// update overwrites their conditions.
     mutating func begin(with cluster: Cluster) {
         for node in cluster.nodes where node.hasMaintenanceConditions && !node.unschedulable && shown[node.name] == nil
         {
@@ -34,10 +36,10 @@ struct MaintenanceConditions {
         }
     }
 
-    /// Applies an event.
+    /// Updates the node conditions for one event of the run.
     ///
     /// - Parameter stateMachine: the state of the run after the event.
-    /// - Returns: the new conditions of the nodes whose conditions have changed.
+    /// - Returns: the new conditions, only for the nodes that have a change.
     mutating func apply(
         _ event: RunEvent,
         at instant: Instant,
@@ -84,8 +86,8 @@ struct MaintenanceConditions {
             let obstacle = refusals[node].map { "waits for \($0.text)" } ?? "its pods leave"
             return [condition(.inMaintenance, "the node is being drained"), condition(.draining, obstacle)]
         case .inMaintenance, .verifying, .returning: return [condition(.inMaintenance, "the node is in work"), drained]
-        // If a node is still cordoned after its maintenance has finished, it was permanently removed from service. So
-        // it keeps the condition that says it is drained.
+        // The node's maintenance has finished, but the node is still cordoned. This means that the node was permanently
+        // removed from service. So the node keeps its "drained" condition.
         case .returned, .recovered: return [drained]
         case .failed, .skipped: return []
         }
@@ -102,8 +104,8 @@ struct MaintenanceConditions {
         MaintenanceNodeCondition(kind, "\(text) (\(run))")
     }
 
-    /// Estimates for each of the next nodes the latest time at which its maintenance will start. Assumes that every
-    /// wave takes its maximum time.
+    /// Estimates the latest start time of the maintenance for each of the next nodes. Assumes that every wave takes its
+    /// maximum time.
     private mutating func estimateStartTimes(from now: Instant, in stateMachine: RunStateMachine) {
         let earlier = startTimes
         startTimes = [:]

@@ -57,8 +57,8 @@ package struct MaintenanceEventPublisher: Sendable {
     }
 }
 
-/// Remembers for which workloads a Kubernetes Event was published, so that a workload gets only one Event for each
-/// drained node.
+/// Ensures that a workload gets only one Kubernetes Event for each drained node. Remembers which workloads already have
+/// their Event.
 private final class WorkloadEventDeduplicator: Sendable {
     private struct WorkloadOnNode: Hashable {
         var workload: WorkloadID
@@ -73,8 +73,8 @@ private final class WorkloadEventDeduplicator: Sendable {
 }
 
 extension RunEvent {
-    /// Returns the Kubernetes Event to publish on the node for this run event. It says why the node is cordoned, or
-    /// that the node is back. Nil if nothing needs to be published.
+    /// Converts this event of the run to a Kubernetes Event for the node. The Event says why the node is cordoned, or
+    /// that the node is back in service. Nil if nothing needs to be published.
     fileprivate func notice(of run: String, at instant: Instant) -> NodeMaintenanceEvent? {
         func notice(_ node: String, _ reason: String, _ text: String, isWarning: Bool = false) -> NodeMaintenanceEvent {
             NodeMaintenanceEvent(

@@ -2,8 +2,8 @@ import BackendAPI
 import Support
 import Synchronization
 
-/// Writes the maintenance conditions of nodes in the background. If the cluster is slow, only the latest conditions are
-/// written.
+/// Writes the conditions that show the progress of maintenance into the status of nodes. Writes in the background. If
+/// the API server is slow, only the latest conditions of a node are written.
 final class NodeConditionWriter: Sendable {
     private struct State: Sendable {
         /// The conditions that still have to be written, by node.

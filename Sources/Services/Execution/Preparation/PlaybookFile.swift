@@ -2,7 +2,8 @@ package import Config
 import Foundation
 import Support
 
-/// A playbook that the user has named by its path or by a built-in name, with the files that it includes.
+/// A playbook together with the files that it includes. The user names the playbook by its path, or by the name of a
+/// built-in playbook.
 package struct PlaybookFile: Sendable {
     /// The path, or the built-in name.
     package let name: String
@@ -29,9 +30,9 @@ package struct PlaybookFile: Sendable {
         }
     }
 
-    /// Loads a playbook that the settings file names. When the settings are read, their folder is put in front of each
-    /// playbook name, even the name of a built-in playbook. So if there is no file at `path`, the last component of
-    /// `path` is tried as a built-in name.
+    /// Loads a playbook that the settings file names. Evenkeel puts the settings file's folder in front of every
+    /// playbook name, even a built-in name. So `path` may not be a real file. In that case, the last component of
+    /// `path` is tried as the name of a built-in playbook.
     package init(inSettings path: String) throws {
         let name = URL(fileURLWithPath: path).lastPathComponent
         guard let builtIn = Self.builtInText(path, named: name) else {
@@ -63,7 +64,8 @@ package struct PlaybookFile: Sendable {
         (self.name, playbook, self.text) = (name, resolved.playbook, resolved.text.text)
     }
 
-    /// The text of the built-in playbook `name`, unless there is a file at `path`.
+    /// Returns the text of the built-in playbook `name`. Nil if there is no such playbook, or if a file exists at
+    /// `path`.
     package static func builtInText(_ path: String, named name: String) -> String? {
         FileManager.default.fileExists(atPath: path) && !LocalFolderToUpload.exists(at: path)
             ? nil : PlaybookCatalog.text(named: name)

@@ -3,7 +3,7 @@ import Config
 package import Planning
 import Support
 
-/// The playbook work for each node of a plan.
+/// The playbook steps for each node of a plan.
 package struct PlaybookStepsByNode: Sendable {
     package private(set) var byNode: [String: NodePlaybookSteps] = [:]
     /// The node that runs the playbook's cluster-wide upgrade steps, such as `kubeadm upgrade apply`. Nil if the
@@ -57,7 +57,7 @@ package struct PlaybookStepsByNode: Sendable {
         }
     }
 
-    /// The playbook work of the nodes on which at least one command has to run, sorted by node name.
+    /// The playbook steps of each node, sorted by node name. Omits the nodes that have no command to run.
     package var jobsWithWork: [NodePlaybookSteps] {
         byNode.values.filter(\.hasWork).sorted { $0.target.node < $1.target.node }
     }

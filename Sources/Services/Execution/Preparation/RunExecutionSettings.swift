@@ -8,8 +8,8 @@ package struct RunExecutionSettings: Hashable, Sendable {
     package var windows: MaintenanceWindowSchedule
     package var gates: HealthGateNames
     package var pace: NextWaveStartPolicy
-    /// How many extra nodes may be drained in advance, while the maximum number of nodes is already in maintenance. Nil
-    /// means none.
+    /// How many extra nodes may be drained in advance. These nodes are in addition to the maximum number of nodes in
+    /// maintenance. Nil means none.
     package var drainAhead: CountOrPercent?
     /// The maximum number of concurrent evictions, over all nodes. Nil means no limit.
     package var maxConcurrentEvictions: Int?
@@ -20,8 +20,8 @@ package struct RunExecutionSettings: Hashable, Sendable {
     package var undoesFailures: Bool
     /// The number of the wave after which the run halts. Nil to execute the whole plan.
     package var lastWave: Int?
-    /// The conditions under which the run was started: its maintenance windows, and the scheduled maintenance that
-    /// started the run, if any. The journal records both.
+    /// The settings from the start of the run, which the journal records. They are the maintenance windows and, for a
+    /// scheduled run, the name of the scheduled maintenance.
     package var conditions = RunStartSettings()
     /// True if the run only finishes the nodes that are already in maintenance, and then halts. See
     /// ``RunSpec/startsNoWave``.
@@ -42,8 +42,8 @@ package struct RunExecutionSettings: Hashable, Sendable {
 }
 
 extension RunExecutionSettings {
-    /// Returns the execution settings for resuming a run. If the resume command has maintenance windows as options,
-    /// these windows replace the windows that the run was started with.
+    /// Returns the execution settings for resuming a run. The resume command may have maintenance windows as options.
+    /// These windows then replace the run's original windows.
     ///
     /// - Parameter takesOver: true if the run is resumed on another computer, with that computer's settings file. If
     ///   that file has no maintenance windows, the run keeps its own windows.

@@ -6,7 +6,7 @@ extension RunSpec {
     /// Creates the input of the run's state machine from a plan and its settings.
     ///
     /// - Parameter times: the duration estimates, each with a lower and an upper bound. The run uses the upper bounds.
-    ///   The plan uses the same bounds when it assigns waves to maintenance windows.
+    ///   The plan also uses the upper bounds, when it assigns waves to maintenance windows.
     package init(
         _ plan: Plan,
         _ jobs: PlaybookStepsByNode,
@@ -50,8 +50,8 @@ extension RunSpec {
 }
 
 extension ExpectedDurations {
-    /// Creates the durations that a run expects from the plan's estimates. Each estimate is a range, and the upper
-    /// bound is used.
+    /// Takes the expected durations of a run from the plan's estimates. Each estimate is a range, and the upper bound
+    /// is used.
     package init(_ times: WaveDurationEstimates) {
         let recovery = times.recovery.high
         self.init(

@@ -5,7 +5,8 @@ package import ClusterModel
 ///
 /// Calls throw `ClusterAPIError`. `.unexpected` means that these operations cannot empty the node.
 package protocol DeadNodeCleanupOperations: Sendable {
-    /// Removes the node's etcd member, if the node has one and its removal was requested.
+    /// Removes the node's etcd member. Does nothing if the node has no member, or if the user did not request the
+    /// removal.
     ///
     /// - Returns: a description of the removed member; nil if nothing was done.
     func removeMember(of node: String) async throws -> String?
@@ -14,7 +15,7 @@ package protocol DeadNodeCleanupOperations: Sendable {
     /// their volumes.
     func markOutOfService(_ node: String, owner: String) async throws
 
-    /// Removes the out-of-service mark, if `owner` had set it.
+    /// Removes the out-of-service mark (a taint in Kubernetes) from the node, but only if `owner` has set the mark.
     func unmarkOutOfService(_ node: String, owner: String) async throws
 
     /// Returns the pods and the number of attached volumes that the node still has. Pods that belong to the node

@@ -1,14 +1,14 @@
 package import ClusterModel
 package import Config
 
-/// Checks once whether a gate is open. A gate is a condition, set by the user, that a run waits for.
+/// Checks once whether a gate passes. A gate is a health check from the settings. A run waits until its gates pass.
 package protocol HealthGateChecker: Sendable {
-    /// Checks once whether a gate (a condition, set by the user, that a run waits for) is met.
+    /// Runs a gate (a configured health check) once. Throws only on cancellation.
     ///
     /// - Parameters:
     ///   - variables: the environment variables for a gate's command, such as `NODE`.
     ///   - cluster: the latest known state of the cluster.
-    /// - Returns: nil if the condition is met, otherwise the reason why it is not. Throws only on cancellation.
+    /// - Returns: the reason why the check fails; nil if the check passes.
     func obstacle(
         at gate: HealthGateSettings,
         variables: [String: String],

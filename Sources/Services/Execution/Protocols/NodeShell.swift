@@ -11,11 +11,12 @@ package protocol NodeShell: Sendable {
 
     /// Performs one playbook step (check, run, reboot, verify) with its retries and its timeout.
     ///
-    /// A failed step does not throw: the returned report describes the failure. This method throws only if the
-    /// connection fails, if a callback of `pass` throws, or with ``StepSupersededError``.
+    /// A failed step does not throw: the returned report describes the failure. This method throws only in three cases:
+    /// the connection fails, a callback of the ``StepGuard`` throws, or a newer run has worked on the node
+    /// (``StepSupersededError``).
     /// - Parameters:
-    ///   - rebootedFrom: the boot ID from before a reboot that an earlier, interrupted attempt has already started. Nil
-    ///     if there was no such reboot.
+    ///   - rebootedFrom: the node's old boot ID, if an interrupted earlier attempt has already started the reboot.
+    ///     Otherwise nil.
     func perform(
         _ step: PlaybookStep,
         on node: NodeSSHTarget,
@@ -44,7 +45,7 @@ package protocol NodeShell: Sendable {
     /// - Returns: nil if no script is executing.
     func runningScript(like step: PlaybookStep, on node: NodeSSHTarget, terminate: Bool) async throws -> RunningScript?
 
-    /// Closes the connection to a node on which the run has no more work for now.
+    /// Closes the SSH connection to a node. Called when the run has no more work on the node for now.
     func disconnect(_ node: NodeSSHTarget) async
 }
 
@@ -73,7 +74,7 @@ extension NodeShell {
     package func identity(of node: NodeSSHTarget) async throws -> MachineIdentity { MachineIdentity() }
 }
 
-/// A node and the SSH settings that reach its machine.
+/// A node, and the SSH settings for connecting to the node.
 package struct NodeSSHTarget: Hashable, Sendable {
     package var node: String
     package var ssh: NodeSSHAddress

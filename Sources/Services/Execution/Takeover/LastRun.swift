@@ -21,7 +21,7 @@ package struct LastRun: Sendable {
     package var isAborted: Bool { events.contains(.aborted) }
     package var isOver: Bool { isAborted || events.contains(.finished) || hasEndedElsewhere }
 
-    /// The values of the playbook's inputs that were used when the run was last started or resumed.
+    /// The values of the playbook's inputs from the latest start or resume of the run.
     package var inputs: [String: String] {
         events.reversed().lazy.compactMap { if case .sessionStarted(let session) = $0 { session.inputs } else { nil } }
             .first

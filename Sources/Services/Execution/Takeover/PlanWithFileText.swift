@@ -34,8 +34,9 @@ package struct PlanWithFileText: Sendable {
             throw UserError("the names are those of \(names.at), and the plan was made from \(snapshot)")
         }
         var plan = plan
-        // Take the playbook out of the plan while the anonymized names are replaced by real names, and put it back
-        // afterwards. The playbook contains no names from the cluster, so its text must stay unchanged.
+        // The next lines replace the anonymized names in the plan with real names. The playbook contains no names from
+        // the cluster, so its text must stay unchanged. Take the playbook out of the plan now, and put it back
+        // afterwards.
         (plan.playbook, plan.anonymizedAt) = (nil, nil)
         var source = try PlanWithFileText(text: names.restored(in: try plan.text()), named: "the plan")
         source.plan.playbook = self.plan.playbook
@@ -55,8 +56,8 @@ extension Plan {
         return String(decoding: try encoder.encode(PlanFile(self)), as: UTF8.self)
     }
 
-    /// The plan's text in the form that is stored in the cluster. Omits pod placements and findings, which are computed
-    /// again before each wave. Nil if encoding fails.
+    /// The plan's text for storing in the cluster. Omits pod placements and findings, because they are computed again
+    /// before each wave. Nil if encoding fails.
     package var storedText: String? {
         var plan = self
         plan.findings = []

@@ -34,8 +34,8 @@ package enum RunTakeover {
         try await journal.takeOver(state.run, events: state.replayEvents, from: state.ownershipID, until: state.savedAt)
     }
 
-    /// True if another computer took the last run over and has ended it. If the cluster still stores that run's events,
-    /// also copies them into the local journal.
+    /// True if another computer has taken over this computer's last run, and has ended that run. The cluster may still
+    /// store the run's events. In that case, this method also copies them into the local journal.
     package static func hasEnded(
         _ last: LastRun?,
         from store: any RunStateStore,
@@ -55,7 +55,7 @@ package enum RunTakeover {
     /// Returns the user who has continued the run on another computer. Nil if no other computer has continued the run.
     ///
     /// - Parameters:
-    ///   - holder: the name under which this computer held the Lease.
+    ///   - holder: this computer's holder name in the Lease.
     ///   - lock: the current state of the Lease.
     ///   - stored: the run state that is now stored in the cluster.
     package static func newHolder(
@@ -94,7 +94,8 @@ package enum RunTakeover {
         )
     }
 
-    /// Releases a Lease that a crashed Evenkeel process has left behind after its run had ended or halted.
+    /// Releases the Lease of a run that has already ended or halted. Such a Lease remains if the Evenkeel process
+    /// crashed before it could release the Lease.
     ///
     /// Call this only while holding the journal's lock, so that no other process can be executing the run.
     /// - Parameter holder: the Lease holder name of this computer and its journal.

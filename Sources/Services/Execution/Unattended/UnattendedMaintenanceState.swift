@@ -7,10 +7,10 @@ package struct MaintenanceWindowOutcome: Hashable, Sendable, Codable {
     package enum Result: String, CaseIterable, Hashable, Sendable, Codable {
         case done, nothingNeeded, skipped, partlyDone, failed
 
-        /// True if no node that this maintenance selects still needs maintenance.
+        /// True if all nodes of this scheduled maintenance are up to date: they were maintained, or needed nothing.
         package var isSuccess: Bool { self == .done || self == .nothingNeeded }
 
-        /// True if a user should investigate.
+        /// True if the maintenance has failed or is only partly done, so that a user should investigate.
         package var needsAttention: Bool { self == .partlyDone || self == .failed }
 
         package var text: String {
@@ -83,12 +83,12 @@ package struct UnattendedMaintenanceState: Hashable, Sendable, Codable {
         package var closing: Instant
         /// The nodes that were maintained in this maintenance window.
         package var nodesDone: Set<String> = []
-        /// The nodes that a finished run did not maintain. These nodes get no second attempt in this maintenance
-        /// window.
+        /// The nodes that were left without maintenance when their run finished. These nodes get no second attempt in
+        /// this maintenance window.
         package var skippedNodes: Set<String> = []
         /// The reasons why runs could not maintain nodes.
         package var skipReasons: [String] = []
-        /// The problems that kept nodes out of the last plan, each with advice on how to solve it.
+        /// The problems that prevented the last plan from including some nodes, each with advice on how to solve it.
         package var obstacles: [String] = []
         /// The nodes that still need maintenance.
         package var nodesLeft: Set<String> = []
@@ -96,8 +96,8 @@ package struct UnattendedMaintenanceState: Hashable, Sendable, Codable {
         package var problem: String?
         /// True if a user has paused this scheduled maintenance or its run.
         package var isPaused = false
-        /// The ID of the unfinished run of this scheduled maintenance. If a user aborts that run, the maintenance
-        /// window ends.
+        /// The ID of the unfinished run of this scheduled maintenance. If a user aborts that run, the scheduler does no
+        /// more work in this maintenance window.
         package var run: String?
         /// True if the current run covers only some of the nodes. Another plan must then be made for the remaining
         /// nodes.
@@ -132,8 +132,8 @@ package struct UnattendedMaintenanceState: Hashable, Sendable, Codable {
         package init(failures: Int, notBefore: Instant) { (self.failures, self.notBefore) = (failures, notBefore) }
     }
 
-    /// The progress of a run when the scheduler last checked it. At the next check, only newer progress is added to the
-    /// totals of the maintenance window, so that nothing is counted twice.
+    /// The progress of a run when the scheduler last checked the run. The scheduler adds each run's progress to the
+    /// totals of the maintenance window. It adds only what is newer than this value, so that nothing is counted twice.
     package struct LastSeenProgress: Hashable, Sendable, Codable {
         package var id: String
         package var sessionCount: Int
@@ -155,7 +155,7 @@ package struct UnattendedMaintenanceState: Hashable, Sendable, Codable {
         }
     }
 
-    /// A pause that a user requested while no process was executing the run. The pause ends when a process resumes the
+    /// A user's request to pause a run that had already stopped. The pause ends when an Evenkeel process resumes the
     /// run.
     package struct PendingPauseRequest: Hashable, Sendable, Codable {
         package var run: String
@@ -173,26 +173,28 @@ package struct UnattendedMaintenanceState: Hashable, Sendable, Codable {
         }
     }
 
-    /// The closing time of the last maintenance window that has an outcome. Indexed by the name of the `maintenance`
-    /// entry in the settings.
+    /// The closing time of the last maintenance window whose outcome is recorded. The key is the name of a
+    /// `maintenance` entry in the settings.
     package var done: [String: Instant] = [:]
     /// The notifications that were sent since the last maintenance window opened. These notifications are not sent
     /// again before the next maintenance window. Indexed by the name of the `maintenance` entry in the settings.
     package var sentNotifications: [String: Set<String>] = [:]
-    /// The nodes that have already had a scheduled maintenance. The list is kept as long as other nodes still need the
-    /// same maintenance. Indexed by the name of the `maintenance` entry in the settings.
+    /// The nodes that a scheduled maintenance has already finished. Maintaining all nodes may take several maintenance
+    /// windows, so the list is kept while other nodes still need this maintenance. The key is the name of a
+    /// `maintenance` entry in the settings.
     package var maintainedNodes: [String: [String]]?
-    /// Only older Evenkeel releases set this field. True if the run was interrupted because the Evenkeel service was
-    /// stopped, and not by a user.
+    /// True if the run was interrupted because the long-running Evenkeel process was stopped, and not because a user
+    /// paused the run. Only older Evenkeel releases set this field.
     package var wasRunning: Bool?
     /// The maintenance windows, in the format of the settings file. Indexed by the name of the `maintenance` entry in
     /// the settings.
     package var windows: [String: [String]]?
-    /// The time up to which all maintenance windows are recorded. Each window that opened before this time is either in
-    /// `open`, or has an outcome. Indexed by the name of the `maintenance` entry in the settings.
+    /// The scheduler has recorded every maintenance window that opened before this time. Each such window has an
+    /// outcome, or is still in progress (see the property `open`). The key is the name of a `maintenance` entry in the
+    /// settings.
     package var accountedUntil: [String: Instant]?
-    /// The progress in the maintenance window whose final outcome is not recorded yet. Indexed by the name of the
-    /// `maintenance` entry in the settings.
+    /// The progress in the maintenance window that is open now, or that has no final outcome yet. The key is the name
+    /// of a `maintenance` entry in the settings.
     package var open: [String: CurrentWindowProgress]?
     /// The outcomes of the latest maintenance windows, oldest first.
     package var outcomes: [MaintenanceWindowOutcome]?
@@ -201,15 +203,15 @@ package struct UnattendedMaintenanceState: Hashable, Sendable, Codable {
     package var lastSuccess: [String: Instant]?
     package var notices: [PendingHookNotification]?
     package var pause: PendingPauseRequest?
-    /// The last run that Evenkeel's maintenance scheduler has given up, while the run was waiting for a maintenance
+    /// The last run that Evenkeel's maintenance scheduler has discarded. The run had stopped to wait for a maintenance
     /// window. The run state in the cluster may still show this run as unfinished. This field tells the scheduler to
     /// ignore the run.
     package var discardedRun: LastSeenProgress?
     package var lastRun: LastSeenProgress?
-    /// True if a run may have cordoned nodes at the moment. Set when the scheduler starts a process for a run. Also set
-    /// when the scheduler finds that the last run is still active, or still has cordoned nodes.
+    /// True if some nodes may currently be cordoned by a run. The scheduler sets this flag when it starts a process for
+    /// a run. It also sets the flag if the last run is still active, or has left nodes cordoned.
     package var mayHaveNodesOut: Bool?
-    /// The delay before the next attempt to finish or abort the last run, after an attempt has failed.
+    /// The backoff after the scheduler has failed to finish or abort the last run.
     package var retry: RetryBackoff?
 
     package init() {}

@@ -1,9 +1,9 @@
 import ClusterModel
 package import Rollout
 
-/// The facts that decide whether a run may be resumed automatically, without a user. The facts are computed only from
-/// the run's events. So it does not matter whether the events come from the local journal or from the run state in the
-/// cluster.
+/// A summary of a run. The scheduler uses the summary to decide whether it may resume the run without a user. The
+/// summary is computed only from the run's events. These events may come from the local journal, or from the run state
+/// in the cluster.
 package struct UnattendedRunSummary: Hashable, Sendable {
     /// The reason why no process is executing an unfinished run. `evenkeel status` prints the raw values.
     package enum StopCause: String, Hashable, Sendable, Codable {
@@ -29,8 +29,8 @@ package struct UnattendedRunSummary: Hashable, Sendable {
     package var state: State
     /// The reason why the run has stopped, for users.
     package var reason = ""
-    /// The conditions under which the run was started, such as its maintenance windows. Nil for a run of an older
-    /// Evenkeel release.
+    /// The settings from the start of the run, such as its maintenance windows. Nil for a run of an older Evenkeel
+    /// release.
     package var conditions: RunStartSettings?
     /// The number of processes that have started or resumed the run.
     package var sessionCount = 0
@@ -38,7 +38,8 @@ package struct UnattendedRunSummary: Hashable, Sendable {
     package var doneNodes: [String] = []
     /// The nodes of the run whose maintenance is not complete, sorted.
     package var otherNodes: [String] = []
-    /// The nodes that the run has cordoned, or may have cordoned without recording it, sorted.
+    /// The nodes that the run has cordoned, sorted. Includes nodes that the run may have cordoned without recording the
+    /// cordon.
     package var cordonedNodes: [String] = []
     /// The nodes that the run could not maintain, each with the reason.
     package var skippedNodes: [String: String] = [:]
@@ -54,9 +55,9 @@ package struct UnattendedRunSummary: Hashable, Sendable {
 }
 
 extension UnattendedRunSummary {
-    /// Two stop requests within this time count as one request. Stopping a long-running Evenkeel process, such as
-    /// `evenkeel maintain`, can send a signal to its whole process group. The run, which is a child process, then gets
-    /// two requests: the signal itself, and a request from its parent.
+    /// Two requests to stop a run count as one if they arrive within this time. A run can be a child process of a
+    /// long-running command, such as `evenkeel maintain`. When that command is stopped, its whole process group may get
+    /// a signal. The run then gets two requests: the signal, and a request from its parent.
     private static let sameStopTolerance: Duration = .seconds(5)
 
     /// Summarizes a run from its events.
@@ -77,13 +78,14 @@ extension UnattendedRunSummary {
             case .nodeFailed(let node, _, let reason): skippedNodes[node] = reason
             default: break
             }
-            // A process that has resumed the run counts as the run's last process only after it has recorded a further
-            // event. A process that crashed right after the resume is ignored, because it changed nothing.
+            // A process may resume the run and then crash at once. Such a process has changed nothing, so ignore it. A
+            // process becomes `last` only when it records another event after the resume.
             if entry.event.session == nil, let fresh = next { (last, next) = (fresh, nil) }
             last.add(entry)
         }
-        // The events may end with a resume although the resuming process did more work, because the cluster does not
-        // store all events. If the run has not stopped, treat the resuming process as the run's last process.
+        // The cluster stores only some of a run's events. So the resume can be the last stored event, although the
+        // resuming process did more work. If the run has not stopped, treat the resuming process as the run's last
+        // process.
         if let next, stateMachine.conclusion == nil, stateMachine.stopReason == nil { last = next }
         let hasBrokenOff = stateMachine.conclusion == nil || last.halt?.code == .clusterUnreachable
         for (name, node) in stateMachine.nodes.sorted(by: { $0.key < $1.key }) {
@@ -102,8 +104,8 @@ extension UnattendedRunSummary {
         }
     }
 
-    /// How the last Evenkeel process that executed the run has ended: the stop requests that it received, and its
-    /// reason for halting.
+    /// Describes how the run's last Evenkeel process has ended. Has the stop requests that the process received, and
+    /// its reason for halting.
     private struct LastSessionEvents {
         var halt: (reason: String, code: HaltReasonCode?)?
         var requests: [(source: StopRequester, who: String?, at: Instant)] = []
@@ -118,8 +120,8 @@ extension UnattendedRunSummary {
             }
         }
 
-        /// The user who asked the process to stop. Nil if there was no request. Also nil if the only request came from
-        /// the parent process that started the run, such as `evenkeel maintain`.
+        /// The user who asked the run's process to stop. Nil if there was no request. Also nil if the only request came
+        /// from the parent process, such as `evenkeel maintain`.
         var requestingUser: String? {
             let ofService = requests.filter { $0.source == .service }.map(\.at)
             let request = requests.first { request in
@@ -132,8 +134,8 @@ extension UnattendedRunSummary {
         }
     }
 
-    /// Determines why the run has stopped. A failure or a user's request takes precedence, even if the process crashed
-    /// before it halted.
+    /// Determines why the run has stopped. If the run had a failure or a user's stop request, that is reported as the
+    /// cause. This is true even if the process crashed afterwards, before it could halt.
     private static func stop(of process: LastSessionEvents, _ stateMachine: RunStateMachine) -> (StopCause, String) {
         if stateMachine.isAborting { return (.person, "a person has begun to abort it") }
         if let failure = failure(of: process, stateMachine) { return (.failure, failure) }

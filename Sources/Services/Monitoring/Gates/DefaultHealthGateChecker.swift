@@ -18,7 +18,7 @@ package struct DefaultHealthGateChecker: HealthGateChecker {
     /// Creates a checker for gates (configured health checks).
     ///
     /// - Parameters:
-    ///   - nodes: runs the gates that must be checked from a node, because their `via` setting names that node.
+    ///   - nodes: runs a gate from a node. Used if the gate names a node in its `via` setting.
     ///   - budgets: runs the gates that check the error budget of a service level objective.
     ///   - authorities: a file of CA certificates to trust in addition to the system's.
     package init(nodes: SSHHealthGateChecker? = nil, budgets: (any BurnRateChecker)? = nil, authorities: String? = nil)

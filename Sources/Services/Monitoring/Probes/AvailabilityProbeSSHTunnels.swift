@@ -6,7 +6,7 @@ package import NodeAccess
 import SSH
 import Support
 
-/// Runs probes through SSH tunnels, for targets that only a node can reach.
+/// Runs availability probes through SSH tunnels. This is needed for addresses that can be reached only from a node.
 ///
 /// If the tunnel itself fails, the probe counts as missed (no result), not as failed. A broken tunnel says nothing
 /// about the workload.

@@ -138,7 +138,7 @@ private final class ProbeFailureLogger: Sendable {
 }
 
 extension AvailabilityProbeSettings {
-    /// The probe's target, for messages.
+    /// Identifies the probe in messages: the URL or address that it checks, or else the probe's name.
     fileprivate var targetName: String {
         switch target {
         case .http(let url, _, _): url

@@ -7,8 +7,8 @@ struct HTTPProbe: Sendable {
     var body: String?
 
     private static let maxBodyBytes = 1 << 20
-    /// The timeout of the HTTP request. It is so long that it never expires in practice, because the caller of the
-    /// probe applies its own, shorter timeout.
+    /// The timeout of the HTTP request. The caller of the probe applies its own, shorter timeout. So this value is very
+    /// long, and never expires in practice.
     private static let requestTimeout: Duration = .seconds(3600)
 
     func succeeds(with options: HTTPOptions) async throws -> Bool {

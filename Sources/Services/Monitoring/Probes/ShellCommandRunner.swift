@@ -8,12 +8,12 @@ import SystemPackage
 package enum ShellCommandRunner {
     private static let maxOutputBytes = 1 << 20
 
-    /// A shell command that pipes the input text to the user's script, so that Evenkeel itself does not write to the
-    /// pipe. If the script exits without reading its input, the broken pipe affects only the shell, not Evenkeel.
+    /// A shell command that pipes the input text to the user's script. The script may exit without reading its input,
+    /// which breaks the pipe. With this wrapper, the shell writes to the pipe, so a broken pipe cannot affect Evenkeel.
     private static let pipeWrapper = #"printf '%s\n' "$EVENKEEL_INPUT" 2>/dev/null | /bin/sh -c "$EVENKEEL_SCRIPT""#
 
-    /// Starts the command in its own process group, so that a timeout also kills the command's child processes. Ctrl-C
-    /// then reaches only Evenkeel, which stops its commands itself.
+    /// Starts the command in its own process group, so that a timeout also kills the command's child processes. As a
+    /// side effect, Ctrl-C reaches only Evenkeel, and Evenkeel then stops the command.
     private static var ownProcessGroup: PlatformOptions {
         var options = PlatformOptions()
         options.processGroupID = 0

@@ -7,14 +7,14 @@ import Support
 
 /// Reads the past availability of workloads from Prometheus, with range queries.
 package struct PrometheusHistoryReader: Sendable {
-    /// The queries from the settings. A query that fails is reported and skipped.
+    /// The Prometheus queries of the probes in the settings. If such a query fails, it is reported and skipped.
     private let configuredProbes: [AvailabilityProbeSettings]
-    /// The queries from the command line. A query that fails is an error.
+    /// The Prometheus queries of the probes from the command line. If such a query fails, an error is thrown.
     package var commandLineProbes: [AvailabilityProbeSettings]
     private let authorities: String?
     private let warn: @Sendable (String) -> Void
 
-    /// Prometheus returns at most 11,000 points per query.
+    /// Stays below the limit of Prometheus, which returns at most 11,000 points per query.
     private static let maxPointsPerQuery: Int64 = 10_000
     private static let timeout = Duration.seconds(30)
 

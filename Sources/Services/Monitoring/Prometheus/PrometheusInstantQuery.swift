@@ -45,11 +45,11 @@ enum PrometheusInstantQuery {
         }
     }
 
-    /// Checks the values that a Prometheus query has returned against the limits `below` and `above`. The query belongs
-    /// to a gate: a health check that must pass before a run continues.
+    /// Compares the results of a Prometheus query with the lower limit `above` and the upper limit `below`. The query
+    /// is a gate: a health check that must pass before a run continues.
     ///
-    /// Returns the reason for a failure, or nil. An empty result or NaN also fails, because neither shows that the
-    /// system is healthy.
+    /// Returns the reason why the check fails, or nil. An empty result or NaN also fails, because neither shows that
+    /// the system is healthy.
     static func obstacle(in values: [Double], below: Double?, above: Double?) -> String? {
         if values.isEmpty { return "the query has no value" }
         for value in values {

@@ -5,8 +5,8 @@ package import NodeAccess
 import Storage
 import Support
 
-/// Runs the user's availability probes, and a built-in probe of the control plane, during a run or while Evenkeel
-/// watches the cluster.
+/// Runs the user's availability probes, and a built-in probe of the control plane. Used during a run, and while
+/// Evenkeel watches the cluster.
 package struct AvailabilityProbeMonitor: Sendable {
     private let runner: AvailabilityProbeRunner
     private let prober: DefaultWorkloadProber
@@ -42,8 +42,9 @@ package struct AvailabilityProbeMonitor: Sendable {
             note: { note("evenkeel: \($0)") }
         )
         var controlPlaneProbe = AvailabilityProbeSettings.controlPlane
-        // The results of the control plane probe are normally recorded under a workload name in a Kubernetes namespace.
-        // A cluster whose data store is neither etcd nor dqlite has no such namespace. Use the cluster's name instead.
+        // The results of the control plane probe are normally recorded under a name with a Kubernetes namespace. If the
+        // data store is neither etcd nor dqlite, the cluster has no such namespace. Use the cluster's name in place of
+        // the namespace.
         if ![Cluster.etcd, Cluster.dqlite].contains(cluster.datastore) {
             controlPlaneProbe.workload = "\(backend.clusterName)/control-plane"
         }

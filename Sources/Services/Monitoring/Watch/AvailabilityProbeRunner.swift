@@ -84,8 +84,8 @@ package actor AvailabilityProbeRunner {
         let probe = states[index].settings
         let begun = time.now
         var result = try await prober.runProbe(probe)
-        // If a probe's failure arrives long after the probe's timeout, then Evenkeel's own process was stalled, not the
-        // workload. Record such a probe as missed (no result), not as failed.
+        // A probe's failure may arrive long after the probe's timeout. Such a delay means that Evenkeel's own process
+        // was stalled, and says nothing about the workload. Record such a probe as missed (no result), not as failed.
         let limit = probe.timeout + max(probe.interval, .seconds(1))
         if result == .failed, time.now.since(begun) > limit { result = .missed }
         for entry in states[index].queue.end(number, result) {

@@ -9,12 +9,13 @@ package enum HealthWatcherEvent: Hashable, Sendable {
     case watching(workloads: Int, nodes: Int)
     /// The watch is lost. The watcher retries.
     case watchLost(reason: String)
-    /// The clock jumped forward, or the process was stalled. That time is recorded as a gap.
+    /// The clock jumped forward, or the watcher's process was stalled. The lost time is recorded as a gap in the
+    /// observations.
     case timeJumped(Duration)
     /// The local computer's clock was changed by this amount. The watcher uses the new time from now on.
     case clockChanged(by: Duration)
-    /// The log already has records for this future time interval. The records were written while the clock was wrongly
-    /// set ahead. The watcher does not overwrite them.
+    /// The health log already has records for this future time interval. The records were written while the computer's
+    /// clock was wrongly set ahead. The watcher does not overwrite them.
     case alreadyRecorded(TimeRange)
 }
 
@@ -34,24 +35,26 @@ package actor HealthWatcher {
 
     /// The delay before the API is tried again.
     private static let retryDelay = Duration.seconds(2)
-    /// A change of the system clock that is smaller than this limit is ignored. For a larger change, the watcher must
-    /// end its current recording period in the log and start a new one. That is not worthwhile for a small change.
+    /// The watcher ignores a change of the system clock that is smaller than this limit. To apply a change, the watcher
+    /// must end its recording period in the health log, and start a new period. A small change is not worth that
+    /// effort.
     private static let maxIgnoredShift = Duration.seconds(60)
 
     private var time: any WallClock
-    /// How much of the change of the system clock the watcher has already added to its own clock, `time`. The closure
-    /// `clockShift` returns the total change.
+    /// The offset that the watcher has added to its own clock, `time`, to follow changes of the system clock. The
+    /// closure `clockShift` returns the total change of the system clock, which may differ from this offset.
     private var appliedShift = Duration.zero
     private var state = HealthWatcherState()
     private var hasSnapshot = false
-    /// The time up to which the watch is known to have delivered all cluster changes. Nil if `checkLiveness` is nil.
+    /// The watch has delivered all cluster changes that happened before this time. Liveness checks of the API confirm
+    /// the time, so it is nil if the closure `checkLiveness` is nil.
     private var confirmedUntil: Instant?
 
     /// Creates a watcher that records the health of a cluster in `log`.
     ///
     /// - Parameters:
     ///   - checkLiveness: throws if the cluster does not answer. Nil if the watch always reports its own failure.
-    ///   - clockShift: returns how far the system clock was changed since `time` was initialized from it.
+    ///   - clockShift: returns the total change of the system clock since the clock `time` was created.
     ///   - flushInterval: how often observations are written. If the process is killed, the observations since the last
     ///     write are lost.
     ///   - retention: how long observations are kept; nil keeps all.
@@ -184,8 +187,8 @@ package actor HealthWatcher {
         }
     }
 
-    /// Writes the pending health changes to the log. Also records up to what time the cluster was watched, which is the
-    /// time of the API's last response.
+    /// Writes the pending health changes to the log. Also records the time of the API's last response, as the end of
+    /// the observed period.
     private func flush() async throws {
         guard state.isWatching else { return }
         let now = confirmedUntil ?? time.now

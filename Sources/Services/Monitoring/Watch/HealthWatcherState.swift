@@ -9,15 +9,15 @@ struct HealthWatcherState {
     /// The last recorded observation of each workload, PDB and node.
     private var written: [HealthObservation.ObservedObject: HealthObservation]
     private var pending: [HealthObservation] = []
-    /// The latest wall-clock time that the watcher has seen. New observations never get an earlier timestamp. So if the
-    /// clock is set back, new observations cannot contradict the records that are already written.
+    /// The latest wall-clock time that the watcher has seen. A new observation never gets a timestamp before this time.
+    /// So even if the clock is set back, new observations cannot contradict the existing records.
     private var latest = Instant(milliseconds: .min)
-    /// The future time intervals for which the health log already has records, earliest first. Such records exist if
-    /// they were written while the clock was wrongly set ahead.
+    /// The future time intervals that already have records in the health log, earliest first. Such records were written
+    /// while the clock was wrongly set ahead.
     private var coveredIntervals: [TimeRange]
     private var lastFlush: Instant?
     private var lastPruned: Instant?
-    /// The log's ID for the current span: the period in which the cluster has been watched without a gap. Nil until the
+    /// The log's ID for the current span. A span is a period of watching the cluster without a gap. Nil until the
     /// span's first entry is written.
     var span: Int64?
 
@@ -38,9 +38,9 @@ struct HealthWatcherState {
         recordAll(now, includesUnchanged: !coveredIntervals.isEmpty)
     }
 
-    /// True if the current health may be written to the log. The log can already have records for the time `now`, if
-    /// they were written while the clock was wrongly set ahead. Recording pauses during such an interval, and starts
-    /// again after it.
+    /// True if the current health may be written to the log. The clock may have been wrongly set ahead earlier. The log
+    /// can then already have records for the time `now`. Recording pauses until the clock has passed the end of those
+    /// records.
     mutating func mayWrite(at now: Instant) -> Bool {
         while let next = coveredIntervals.first, next.start <= now {
             span = nil
@@ -73,7 +73,8 @@ struct HealthWatcherState {
         return now.since(lastFlush)
     }
 
-    /// Returns the observations to write, and the time up to which they are complete.
+    /// Returns the health observations that are not yet written to the log. Also returns the end of the period that
+    /// they cover.
     mutating func takePending(now: Instant) -> ([HealthObservation], until: Instant) {
         defer { pending = [] }
         lastFlush = now
@@ -86,8 +87,9 @@ struct HealthWatcherState {
         lastFlush = nil
     }
 
-    /// True if old observations should be deleted now, which happens once an hour. Never true in the first hour after
-    /// startup. At startup the clock may be wrongly set far ahead, so that all history would look old and be deleted.
+    /// True if old observations should be deleted now, which happens once an hour. At startup, the clock may be wrongly
+    /// set far ahead. All history would then look old, and would be deleted. So the result is never true in the first
+    /// hour after startup.
     mutating func isPruningDue(_ now: Instant) -> Bool {
         guard let last = lastPruned else {
             lastPruned = now
@@ -107,8 +109,8 @@ struct HealthWatcherState {
 
     /// Records the current health of all workloads, PDBs and nodes.
     ///
-    /// - Parameter includesUnchanged: if true, unchanged values are written too. This is needed if the log already has
-    ///   other values for this time, which were written while the clock was set ahead.
+    /// - Parameter includesUnchanged: if true, unchanged values are written too. This is needed if the clock was set
+    ///   ahead earlier, because the log may then already have other values for this time.
     private mutating func recordAll(_ now: Instant, includesUnchanged: Bool = false) {
         guard var counts else { return }
         _ = counts.changes()
@@ -130,8 +132,8 @@ struct HealthWatcherState {
         includesUnchanged: Bool = false
     ) {
         for seen in readings.flatMap({ HealthObservation.all(of: $0, at: instant) }) {
-            // Record only changed values. Skip an object that was never recorded and has no desired or healthy pods,
-            // such as a workload that is scaled to zero.
+            // Record only changed values. Also skip a new object without desired or healthy pods, such as a workload
+            // that is scaled to zero.
             let isChanged =
                 written[seen.subject].map { includesUnchanged || !$0.hasSameValues(as: seen) }
                 ?? (seen.wanted > 0 || seen.healthy > 0)

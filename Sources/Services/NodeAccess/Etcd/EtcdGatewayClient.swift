@@ -33,7 +33,8 @@ package enum EtcdGatewayClient {
         )
     }
 
-    /// Connects from `target` to the client URLs of another member.
+    /// Checks whether the etcd member `member` still answers. Connects from the node `target` to each client URL of the
+    /// member.
     ///
     /// - Returns: the first URL that answers. Nil if none answers.
     /// - Throws: `UserError` if the check could not run.
@@ -61,15 +62,15 @@ package enum EtcdGatewayClient {
         return result.standardOutput.text.split(separator: "\n").first.map(String.init)
     }
 
-    /// The requests whose responses ``EtcdStatusReport`` parses.
+    /// The etcd requests for the status, the member list and the alarms. ``EtcdStatusReport`` parses the responses.
     private static let statusRequests = ["maintenance/status {}", "cluster/member/list {}", "maintenance/alarm {}"]
 
     /// The shell command that runs a script as root if sudo needs no password, and as the login user otherwise.
     private static let command =
         #"if [ "$(id -u)" = 0 ] || ! sudo -n true 2>/dev/null; then exec sh -s; else exec sudo -n sh -s; fi"#
 
-    /// Finds the etcd member on the node, then runs the given script on that node. If the shell function
-    /// `find_local_etcd` finds no member, the exit status of that function is returned.
+    /// Finds the etcd member on the node with the shell function `find_local_etcd`, then runs the given script on the
+    /// node. If no member is found, returns the exit status of `find_local_etcd`.
     private static func run(
         _ script: String,
         purpose: String,

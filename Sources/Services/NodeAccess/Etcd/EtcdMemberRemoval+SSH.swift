@@ -84,7 +84,8 @@ extension EtcdMemberRemoval {
         }
         switch try answers.first?.outcome.get() {
         case .report(let report): return report.members.contains { $0.id == member.id } ? "it still counts it" : nil
-        // "member not found" counts as success: an earlier attempt may have worked, and its response was lost.
+        // Treat "member not found" as success. An earlier attempt may have removed the member, although its response
+        // was lost.
         case .failed(let reason): return reason.contains("member not found") ? nil : reason
         case .down(let reason): return reason
         case .some(.none), nil: return "it is not there any more"

@@ -5,7 +5,7 @@ import ClusterModel
 /// Until it is removed, the dead member counts toward the quorum, and keeps the replacement node from joining.
 package struct EtcdMemberRemoval: Hashable, Sendable {
     var member: EtcdStatusReport.Member
-    /// The control-plane node whose member receives the removal request.
+    /// The control-plane node that Evenkeel uses for the removal. The request goes to this node's etcd member.
     var viaNode: String
     /// The number of voting members after the removal.
     var remainingVoters: Int

@@ -27,7 +27,8 @@ package final class EtcdQuorumCheck: QuorumChecker {
     ///
     /// - Parameters:
     ///   - members: the nodes that run, or may run, an etcd member.
-    ///   - possibleMembers: the nodes in `members` that are treated as members only if etcd is found on them.
+    ///   - possibleMembers: the uncertain nodes in `members`. Such a node counts as a member only if etcd is found on
+    ///     it.
     ///   - isWaived: returns true if the user has accepted the risk to the quorum for a node. That node may go down
     ///     even if other members are unhealthy.
     ///   - note: called once for each member that could not be queried, and for each problem that the user has
@@ -112,13 +113,14 @@ extension EtcdQuorumCheck {
         return !hasReport && !failures(answers).isEmpty
     }
 
-    /// Returns why the given nodes must not go down, judged by the health of the other etcd members. Nil if all members
-    /// that answered are healthy, or if etcd does not run on the nodes.
+    /// Checks whether the other etcd members are healthy enough for the given nodes to go down.
     ///
     /// - Parameters:
     ///   - own: the query results from the nodes that are about to go down. Used only if no other member could be
     ///     queried.
     ///   - answers: the query results from the nodes that stay up.
+    /// - Returns: the reason why the nodes must stay up. Nil if all members that answered are healthy, or if etcd does
+    ///   not run on the nodes.
     static func obstacle(toLeaving own: [String: EtcdQueryResult], _ answers: [String: EtcdQueryResult]) -> String? {
         let sorted = answers.sorted { $0.key < $1.key }
         for case (let node, .down(let reason)) in sorted { return "etcd does not answer on \(node): \(reason)" }

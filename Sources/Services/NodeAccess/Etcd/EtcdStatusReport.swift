@@ -34,7 +34,7 @@ package struct EtcdStatusReport: Hashable, Sendable {
     /// The ID of the leader. Empty if the member knows no leader.
     package var leader: String
     package var databaseBytes: Int64
-    /// The bytes of the database that are in use. A defragmentation frees the rest.
+    /// The bytes of the etcd database that are in use. A defragmentation frees the unused bytes.
     package var usedBytes: Int64
     /// The members of the etcd cluster. Empty if the queried member is a learner, which does not serve the member list.
     package var members: [Member]

@@ -10,7 +10,8 @@ struct HostKeyPolicies {
         let acceptsNew: Bool
     }
 
-    /// The `known_hosts` file from the command line or the settings. It replaces the files of the SSH configuration.
+    /// The `known_hosts` file from the command line or the settings. If set, it replaces the `known_hosts` files that
+    /// the SSH configuration names.
     private let explicitFile: String?
     private let acceptsNew: Bool
     private var policies: [CacheKey: HostKeyPolicy] = [:]
@@ -46,7 +47,7 @@ struct HostKeyPolicies {
         guard !existing.isEmpty else { throw noKnownHosts(first) }
         var known = KnownHosts(text: "", source: first)
         for file in existing {
-            // A device such as /dev/null counts as an empty file.
+            // If the `known_hosts` path is a device such as /dev/null, treat it as an empty file.
             guard
                 let data = tryOrLog({ try FileHandle(forReadingFrom: URL(fileURLWithPath: file)).readToEnd() ?? Data() }
                 )

@@ -10,9 +10,9 @@ extension SSHAccessResolver {
         target(node.name, labels: node.labels, address: node.address)
     }
 
-    /// Resolves the SSH targets of nodes that the settings name.
+    /// Resolves the SSH host, port and user of each node that a section of the settings names.
     ///
-    /// - Parameter section: the section of the settings, for the error message if the cluster has no such node.
+    /// - Parameter section: the name of that section, for the error message if the cluster has no such node.
     package mutating func targets(
         of names: Set<String>,
         in cluster: Cluster,
@@ -29,8 +29,8 @@ extension SSHAccessResolver {
         return targets
     }
 
-    /// Creates the SSH client that runs commands on nodes. The client can reach every node whose SSH options this
-    /// resolver has resolved so far.
+    /// Creates the SSH client that runs commands on nodes. The client can reach only the nodes that this resolver has
+    /// resolved before this call.
     package func makeShell() async throws -> SSHNodeShell {
         SSHNodeShell(try await options(), time: MonotonicWallClock(), on: MultiThreadedEventLoopGroup.singleton)
     }

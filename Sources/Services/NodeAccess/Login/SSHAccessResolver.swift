@@ -49,8 +49,8 @@ package struct SSHAccessResolver: Sendable {
         )
         var file = settings.ssh.explicitKeys.contains("config") ? settings.ssh.config : nil
         if let named = file, named != "none", !FileManager.default.fileExists(atPath: named) {
-            // A missing SSH configuration file is an error, unless the settings name the default `~/.ssh/config`. Many
-            // users do not have that file.
+            // The settings name an SSH configuration file that does not exist. This is an error, except for the default
+            // `~/.ssh/config`, because many users do not have that file.
             guard named == "\(HomeFolder.path)/.ssh/config" else {
                 throw UserError("\(named): there is no such ssh configuration: correct ssh.config")
             }
@@ -102,7 +102,7 @@ package struct SSHAccessResolver: Sendable {
         return options
     }
 
-    /// Resolves the SSH address of a node through which Evenkeel reaches other servers (a gateway).
+    /// Resolves the SSH address of a gateway node. Evenkeel connects through such a node to reach other servers.
     ///
     /// - Parameters:
     ///   - text: `[USER@]NODE[:PORT]`. A missing user or port is resolved as usual for this node.

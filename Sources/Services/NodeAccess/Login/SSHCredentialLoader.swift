@@ -59,8 +59,9 @@ struct SSHCredentialLoader {
         return files.filter { FileManager.default.fileExists(atPath: $0) }.map { .certificateFile(path: $0) }
     }
 
-    /// Handles the case that no SSH key was found. If the user has named a key file, returns that file anyway, so that
-    /// the login reports the error later. Otherwise throws now, because the login would fail on every node.
+    /// Handles the case that no SSH key was found. If the user has named a key file, returns the missing file anyway,
+    /// and the login later reports the error. If no file was named, throws now, because the login would fail on every
+    /// node.
     private static func credentialForMissingKey(_ paths: [String], isNamed: Bool) throws -> SSHCredential {
         if isNamed, let first = paths.first { return .privateKeyFile(path: first, passphrase: nil) }
         let folder = paths.first.map { URL(filePath: $0).deletingLastPathComponent().path } ?? "~/.ssh"
@@ -95,7 +96,7 @@ struct SSHCredentialLoader {
         return files[path] ?? nil
     }
 
-    /// Reads a private key file. Nil if the key is among the keys in `held`, which the SSH agent holds.
+    /// Reads a private key file. Nil if the SSH agent already has the key; `held` lists the agent's keys.
     ///
     /// - Parameter isNeeded: true if the user should be asked for this key's passphrase.
     private func read(_ path: String, _ held: [SSHPublicKey], isNeeded: Bool) async throws -> SSHCredential? {

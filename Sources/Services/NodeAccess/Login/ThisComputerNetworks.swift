@@ -1,7 +1,7 @@
 import Foundation
 import Support
 
-/// The networks in which the computer that runs Evenkeel has an address.
+/// Finds out which IP networks the local computer belongs to. The local computer is the one that runs Evenkeel.
 enum ThisComputerNetworks {
     /// True if the computer that runs Evenkeel has an address in this network.
     ///

@@ -10,8 +10,8 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
         }
 
         package var kind: Kind
-        /// The identifier of the finding, without spaces. To accept the finding and continue anyway, a user names this
-        /// identifier in a waiver.
+        /// The identifier of the finding, without spaces. A user can accept the finding and continue anyway, by naming
+        /// this identifier in a waiver.
         package var code: String
         package var text: String
         package var fix: String
@@ -30,7 +30,7 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
 
         package var kind: Kind
         package var name: String
-        /// The target version of the upgrade that needs this artifact. Empty outside an upgrade.
+        /// The target version of the upgrade that needs this file or image. Empty if the maintenance is not an upgrade.
         package var version: String
         package var isPresent: Bool
     }
@@ -48,15 +48,16 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
         if !findings.contains(finding) { findings.append(finding) }
     }
 
-    /// Parses the lines that the functions of `library/preflight.sh` have printed.
+    /// Parses the output of a preflight script. The script prints its findings with the functions of
+    /// `library/preflight.sh`.
     ///
-    /// - Returns: whether the script reported a finding that blocks the maintenance, and the last line of the script's
-    ///   other output.
+    /// - Returns: `hasObstacle` is true if a finding blocks the maintenance. `lastLine` is the last line of the
+    ///   script's other output.
     mutating func parse(_ output: String, version: String) -> (hasObstacle: Bool, lastLine: String?) {
         var (hasObstacle, lastLine) = (false, String?.none)
         for line in output.split(whereSeparator: \.isNewline) where !line.allSatisfy(\.isWhitespace) {
-            // Fill missing fields with empty strings, so that a finding is still recorded if the script reported it
-            // with too few arguments.
+            // The script may report a finding with too few arguments. Fill the missing fields with empty strings, so
+            // that the finding is still recorded.
             let fields =
                 line.split(separator: "\t", omittingEmptySubsequences: false).map(String.init) + ["", "", "", ""]
             if fields[0] != "evenkeel-check" {
@@ -89,6 +90,6 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
     }
 
     static let defaultFix = "correct this on the node, and try again"
-    /// The maximum length of a text, in characters. Longer texts are cut.
+    /// The maximum length, in characters, of a text from a preflight script. Longer texts are cut.
     private static let maxLength = 2_000
 }

@@ -14,10 +14,11 @@ package struct NodePreflightChecks: Sendable {
     /// The playbook's preparation steps and maintenance steps. The preflight checks that the files and interpreters for
     /// these steps exist.
     package var steps: [PlaybookStep]
-    /// The variables for the scripts: one set for each version on the node's upgrade path.
+    /// The environment variables for the scripts. An upgrade can go through several versions (hops), and each version
+    /// has its own set of variables.
     package var variablesPerHop: [[String: String]]
-    /// True to leave the files that were uploaded for the checks on the node. True for a run, because the run's
-    /// playbook steps need the same files next. False for `evenkeel plan`, which removes the files.
+    /// True to keep the uploaded files on the node after the checks. A run keeps them, because its playbook steps need
+    /// the same files next. `evenkeel plan` removes them.
     package var keepsUploads: Bool
 
     package init(
@@ -97,8 +98,9 @@ extension SSHNodeShell {
     }
 
     private func runChecks(of job: NodePreflightChecks, _ result: inout PlaybookPreflightResult) async throws {
-        // Skip the test upload if there are no preflight scripts and this check is part of a run (`keepsUploads`). The
-        // run uploads the files next anyway, and stops if a file is missing.
+        // Uploading the playbook's files here has two purposes: preflight scripts can read them, and a missing file is
+        // detected. A run (`keepsUploads`) detects a missing file anyway, because it uploads the files next. So in a
+        // run without preflight scripts, skip the upload.
         if job.checks.isEmpty, job.keepsUploads { return }
         let links: PreflightFilesFolder?
         do { links = try await makeUploadPreview(for: job) } catch let problem as UploadError {
@@ -162,7 +164,7 @@ extension SSHNodeShell {
 }
 
 extension PlaybookPreflightResult.Finding {
-    /// The finding for a failure of the playbook's `needed` script. That script should answer whether the node needs
+    /// The finding for a failure of the playbook's `needed` script. The script's job is to check whether the node needs
     /// maintenance.
     package static func neededFailed(_ reason: String) -> Self {
         let text = "it is not known whether the node needs maintenance: \(reason)"

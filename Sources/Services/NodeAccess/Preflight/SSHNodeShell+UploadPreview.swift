@@ -13,8 +13,8 @@ struct PreflightFilesFolder {
 }
 
 extension SSHNodeShell {
-    /// The maximum number of lines in one generated script. A script is limited to 96 KiB. This many lines stay below
-    /// that limit, even with long paths.
+    /// The maximum number of lines in one generated script. A script is limited to 96 KiB. With this number of lines, a
+    /// script stays below that size, even with long paths.
     private static let maxLinesPerScript = 100
 
     /// Uploads the files of the playbook steps to a staging folder on the node. Then creates a folder with symbolic

@@ -4,8 +4,9 @@ import Execution
 import Foundation
 package import Support
 
-/// Removes ("releases") the pods from powered-off nodes, so that the pods start on other nodes. Handles only a limited
-/// number of nodes in 24 hours. If a workload needs a quorum, the majority of its pods is never moved.
+/// Removes the pods from powered-off nodes, so that the pods start on other nodes. The code calls this "releasing" the
+/// pods. Only a limited number of nodes is handled in 24 hours. If a workload needs a quorum, the controller never
+/// removes the majority of its pods.
 package struct DeadMachineController: Sendable {
     /// The controller's state that survives a restart of the process or its pod. Older Evenkeel versions wrote only the
     /// JSON keys `freed` and `told`.
@@ -53,8 +54,8 @@ package struct DeadMachineController: Sendable {
             ?? 0
     }
 
-    /// Removes the pods from dead nodes, one node after another. Handles only a limited number of nodes in 24 hours,
-    /// and never moves the majority of a quorum's members.
+    /// Removes the pods from dead nodes, one node after another. Handles only a limited number of nodes in 24 hours. If
+    /// a workload needs a quorum, never removes the majority of its pods.
     ///
     /// - Parameter lockHolder: the holder of Evenkeel's lock on the cluster. Nil if the lock is free.
     package mutating func reconcile(at cluster: Cluster, lockHolder: String? = nil) async throws {
@@ -88,8 +89,9 @@ package struct DeadMachineController: Sendable {
         try await save()
     }
 
-    /// Removes the pods from a dead node, but first records the node in the saved state. So even if this process dies,
-    /// the node counts toward the limits on nodes per day and on lost quorum members.
+    /// Records a dead node in the saved state, and then removes the node's pods. The controller limits the number of
+    /// nodes per day, and the number of removed quorum members. Because the state is saved first, the node counts
+    /// toward both limits even if this process dies.
     private mutating func releasePods(_ released: PersistedState.EvacuatedNode, _ node: Node) async throws {
         let before = record.released
         record.released = before.filter { $0.node != node.name } + [released]
@@ -103,9 +105,9 @@ package struct DeadMachineController: Sendable {
         }
     }
 
-    /// True if the node is not Ready and has been silent for at least `settings.after`. The silence starts at the last
-    /// heartbeat or at the change to NotReady, whichever is later. The heartbeat alone is not enough, because a kubelet
-    /// writes it to the Node only every five minutes.
+    /// True if the node is not Ready, and has been silent for at least the duration `settings.after`. The silence
+    /// starts at the last heartbeat or at the change to NotReady, whichever is later. A kubelet writes the heartbeat to
+    /// the Node only every five minutes, so the heartbeat alone would be too inexact.
     private func isUnresponsive(_ node: Node, at now: Instant) -> Bool {
         guard !node.ready, let since = [node.notReadySince, node.heartbeat].compactMap(\.self).max() else {
             return false
@@ -118,8 +120,8 @@ package struct DeadMachineController: Sendable {
         return Dictionary(voting.map { ("\($0)", 1) }, uniquingKeysWith: +)
     }
 
-    /// True if the quorum members (pods) that were removed from a dead node must still be counted as lost. They count
-    /// as lost while the node is not Ready, or while their workload has too few members.
+    /// True if an earlier removal of pods from a dead node still weakens a workload's quorum. The removed pods count as
+    /// lost members while the node is not Ready. They also count as lost while their workload has too few members.
     private static func stillAffectsQuorum(_ released: PersistedState.EvacuatedNode, in cluster: Cluster) -> Bool {
         if released.votingMembers.isEmpty { return false }
         if cluster.node(released.node)?.ready == false { return true }
@@ -127,8 +129,8 @@ package struct DeadMachineController: Sendable {
             guard released.votingMembers["\(workload)"] != nil, let all = cluster.quorumMemberCount(of: workload) else {
                 return false
             }
-            // Also count the pods on nodes that are not Ready. This controller has not removed these pods yet, so they
-            // do not count as missing quorum members.
+            // Count the quorum members that the workload has now: its Ready pods, and its pods on NotReady nodes. This
+            // controller has not removed the pods on those nodes yet, so it does not treat them as missing.
             let placed = cluster.pods.count { pod in
                 pod.workload == workload && (pod.ready || pod.node.flatMap(cluster.node)?.ready == false)
             }
@@ -145,8 +147,9 @@ package struct DeadMachineController: Sendable {
         return lockHolder.map { "\($0) has the cluster's lock" }
     }
 
-    /// Describes the limit that would be exceeded by removing the pods from this dead node. There are two limits: a
-    /// maximum number of nodes in 24 hours, and never the majority of a quorum's members. Nil if no limit is exceeded.
+    /// Checks whether removing the pods from this dead node would exceed a limit, and describes that limit. The first
+    /// limit is the number of nodes in 24 hours. The second limit is that a workload with a quorum must not lose the
+    /// majority of its pods. Nil if no limit is exceeded.
     private func exceededLimit(by next: PersistedState.EvacuatedNode, in cluster: Cluster) -> String? {
         let others = record.released.filter { $0.node != next.node }
         if others.count(where: { next.at.since($0.at) < Self.day }) >= settings.perDay {
@@ -162,7 +165,7 @@ package struct DeadMachineController: Sendable {
         return nil
     }
 
-    /// Queues a notice, unless it is the same as the last one for this node.
+    /// Queues a notification about the node, unless the node's last notification had the same text.
     private mutating func notify(_ text: String, of node: Node) {
         guard record.lastNotices.updateValue(text, forKey: node.name) != text else { return }
         var notices = record.notices ?? []

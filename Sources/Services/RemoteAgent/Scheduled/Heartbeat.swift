@@ -3,8 +3,8 @@ import Config
 import Execution
 
 extension HookNotificationSender {
-    /// Sends a sign of life to the hooks (webhooks or commands) for the `heartbeat` event. `service` names the
-    /// long-running Evenkeel command that is alive, such as the agent. A failed heartbeat is not retried, because a
+    /// Sends a heartbeat to the hooks (webhooks or commands) that subscribe to the `heartbeat` event. `service` names
+    /// the sender: a long-running Evenkeel command, such as the agent. A failed heartbeat is not retried, because a
     /// late heartbeat is meaningless.
     package func sendHeartbeat(of service: String, at now: Instant) async {
         let event = HookSettings.Trigger.heartbeat.rawValue

@@ -17,7 +17,7 @@ package struct MaintenanceCommandRunner: MaintenanceSchedulerOperations {
 
     private static let recordName = "record.json"
 
-    /// Creates the actions.
+    /// Creates the runner that executes commands for the maintenance scheduler.
     ///
     /// - Parameter entries: loads the current list of scheduled maintenances. It is called again each time the list is
     ///   needed.
@@ -47,9 +47,9 @@ package struct MaintenanceCommandRunner: MaintenanceSchedulerOperations {
 
     // MARK: The record
 
-    /// Loads the scheduler's state, or an empty state if the file is damaged. An empty state loses little information.
-    /// The run's own data says who stopped the run, and the playbook's `needed` script finds the nodes that still need
-    /// maintenance.
+    /// Loads the scheduler's state. If the file is damaged, returns an empty state, because the important facts are
+    /// available elsewhere. The run's own data says who stopped the run. The playbook's `needed` script finds the nodes
+    /// that still need maintenance.
     package func loadRecord() async throws -> UnattendedMaintenanceState {
         guard let text = try await context.record(named: Self.recordName) else { return UnattendedMaintenanceState() }
         do { return try JSONDecoder().decode(UnattendedMaintenanceState.self, from: Data(text.utf8)) } catch {
@@ -77,9 +77,9 @@ package struct MaintenanceCommandRunner: MaintenanceSchedulerOperations {
         return summary
     }
 
-    /// Finds the scheduled maintenance that started a run, for older Evenkeel versions that did not record it. Compares
-    /// the run's plan with the saved plan files. A newly started pod has no plan files, so it compares the playbooks
-    /// instead.
+    /// Finds out which scheduled maintenance has started a run. Older Evenkeel versions did not record this fact. So
+    /// this method compares the run's plan with the saved plan file of each maintenance. If Evenkeel runs in a newly
+    /// started pod, there are no plan files, and the playbooks are compared instead.
     private func entry(ofOlderRun run: LastRunWithInputs) async throws -> ScheduledMaintenance? {
         try await entries().first { entry in
             guard run.isLocal else { return try usesPlaybook(run, playbookOf: entry) }
@@ -129,8 +129,8 @@ package struct MaintenanceCommandRunner: MaintenanceSchedulerOperations {
         try await runCommand(arguments)
     }
 
-    /// Aborts a stopped run, but only if the run's latest state is on this computer. A run that is stored only in the
-    /// cluster needs no abort. It has no node out of service, so it does not block a new run.
+    /// Aborts a stopped run that has no node out of service. Does nothing if the run's latest state is stored only in
+    /// the cluster, and not on this computer. Such a run does not block a new run, so it needs no abort.
     package func discard(_ summary: UnattendedRunSummary) async throws {
         guard try await context.lastRun()?.isLocal == true else { return }
         try await runCommand(["abort", "--quiet", "--maintenance=\(summary.conditions?.maintenance ?? "")"])

@@ -4,8 +4,8 @@ import Support
 
 /// Makes a plan while a maintenance window is open, and starts the run.
 ///
-/// One pass over all nodes may take several runs and several maintenance windows. The scheduler's saved state lists the
-/// nodes that are done in the current pass. No node is maintained twice in one window, even if the playbook's `needed`
+/// Maintaining all nodes once may take several runs and several maintenance windows. So the scheduler's saved state
+/// lists the nodes that are already done. No node is maintained twice in one window, even if the playbook's `needed`
 /// script says that the node still needs maintenance.
 extension MaintenanceScheduler {
     /// If findings block a plan, at most this many of them are sent as notifications. `evenkeel plan` shows all of
@@ -20,15 +20,15 @@ extension MaintenanceScheduler {
 
     /// Makes a plan for the scheduled maintenance, and runs the plan if it has any nodes.
     ///
-    /// - Parameter waiting: an earlier run that has stopped and has no node out of service. The earlier run is aborted
-    ///   only if the new plan has work to do.
+    /// - Parameter waiting: an earlier, stopped run without any node out of service. The earlier run is aborted only if
+    ///   the new plan has work to do.
     mutating func start(_ entry: ScheduledMaintenance, inPlaceOf waiting: UnattendedRunSummary?) async throws {
         guard let window = record.open?[entry.name] else { return }
         if window.isWorkDone { return try await checkDoneNodes(of: entry, window) }
         let finishedNodes = Set(record.maintainedNodes?[entry.name] ?? [])
         let plan = try await actions.plan(entry, excluding: finishedNodes.union(window.skippedNodes).sorted())
-        // Decide whether another pass over all nodes must follow the current pass. A pass can span several maintenance
-        // windows, so the nodes that were done in an earlier window may need maintenance again.
+        // Maintaining all nodes once (a round) can take several maintenance windows. The nodes that were done in an
+        // earlier window may need maintenance again by now. Decide whether a new round must follow the current round.
         let startsNewRound =
             !finishedNodes.isSubset(of: window.nodesDone) && (plan.usesNeededScript || window.nodesDone.isEmpty)
         if plan.nodes.isEmpty, startsNewRound {
@@ -75,8 +75,9 @@ extension MaintenanceScheduler {
         if !window.hasNeededScript || window.nodesDone.isEmpty { endWindow(ofFinished: name) }
     }
 
-    /// Sends a notification for each node that was maintained in this maintenance window, but still needs maintenance
-    /// according to the playbook's `needed` script. Such a node is not maintained again in this window.
+    /// Checks again the nodes that were maintained in this maintenance window. The playbook's `needed` script may say
+    /// that such a node still needs maintenance. In that case, sends a notification, but does not maintain the node
+    /// again in this window.
     private mutating func checkDoneNodes(
         of entry: ScheduledMaintenance,
         _ window: UnattendedMaintenanceState.CurrentWindowProgress

@@ -5,18 +5,19 @@ import Support
 /// Decides what the maintenance scheduler does with an unfinished run, such as resuming or aborting the run.
 extension MaintenanceScheduler {
     enum UnfinishedRunDecision {
-        /// The scheduler has tried to resume or abort the unfinished run. The scheduler must now read the state again,
-        /// because more maintenance may be due.
+        /// The scheduler has tried to resume or abort the unfinished run. More maintenance may be due now, so the
+        /// scheduler must read the settings and the last run again.
         case acted
         /// The unfinished run stays as it is, and no other run may start.
         case blocksNewRuns
-        /// The unfinished run has no node out of service, and waits until it is allowed to continue. If another
-        /// scheduled maintenance is due, the scheduler may abort this run and start a run for the other maintenance.
+        /// The unfinished run has no node out of service, and is waiting to be resumed. Another scheduled maintenance
+        /// may become due in the meantime. The scheduler may then abort this run, and start a run for the other
+        /// maintenance.
         case mayBeReplaced
     }
 
-    /// Moves a user's `evenkeel pause` request from the request file into the scheduler's saved state. Unlike the
-    /// request file, the saved state survives a replacement of Evenkeel's pod.
+    /// Moves a user's pause request into the scheduler's saved state. `evenkeel pause` writes the request to a file.
+    /// That file is lost when Evenkeel's pod is replaced, but the saved state survives.
     ///
     /// - Parameter run: the last run, if it has not ended.
     mutating func recordPauseRequest(of run: UnattendedRunSummary?) async throws {
@@ -32,7 +33,8 @@ extension MaintenanceScheduler {
             )
         } else {
             // The user has requested a pause, but there is no run to pause. The request came before a run started, or
-            // just as a run ended. So skip the current maintenance window instead. The next window starts as usual.
+            // just as a run ended. So skip the maintenance in the current maintenance window. In the next window, the
+            // maintenance starts as usual.
             for entry in entries where isDue(entry) && record.open?[entry.name]?.isWorkDone == false {
                 endWindow(of: entry.name, .skipped, "it was paused by \(who)")
             }
@@ -78,8 +80,9 @@ extension MaintenanceScheduler {
         return await tryOrLog { try await actions.isCurrent(run, for: entry) }
     }
 
-    /// Resumes the run only to finish the nodes that are out of service, even outside a maintenance window. Exception:
-    /// a run that has stopped because its maintenance window ended waits for the next window.
+    /// Resumes the run, but only to finish the nodes that are out of service. This is allowed even outside a
+    /// maintenance window. However, the run may have stopped because its maintenance window ended. Such a run waits for
+    /// the next window.
     private mutating func finishOutNodes(
         of run: UnattendedRunSummary,
         _ stop: UnattendedRunSummary.StopCause,
@@ -116,9 +119,9 @@ extension MaintenanceScheduler {
     mutating func discard(_ run: UnattendedRunSummary, as reason: String) async throws {
         let name = run.conditions?.maintenance ?? Self.generalNoticeName
         actions.log("\(name): \(run.id) is given up, as \(reason)")
-        // If a user aborts a run, the run's maintenance window is recorded as skipped. Here the scheduler itself aborts
-        // the run, so the window must not be skipped. Therefore remove the run from the window's saved state, and save
-        // that state before aborting.
+        // When a window's run is aborted, the scheduler assumes that a user did it, and skips that maintenance window.
+        // Here the scheduler itself aborts the run, so the window must not be skipped. Remove the run from the window's
+        // state, and save the state before the abort.
         if !run.isAborting { record.open?[name]?.run = nil }
         try await actions.save(record)
         try await actions.discard(run)
@@ -144,8 +147,8 @@ extension MaintenanceScheduler {
         return blockDueEntries(because: text, isPause: isPause)
     }
 
-    /// Records why the scheduled maintenances that are due cannot start. They stay due, and start later in the same
-    /// maintenance window if the cause goes away.
+    /// Records why the due maintenances cannot start. The maintenances stay due. If the cause goes away, they start
+    /// later in the same maintenance window.
     @discardableResult
     mutating func blockDueEntries(because text: String, isPause: Bool = false) -> UnfinishedRunDecision {
         for entry in entries where isDue(entry) {
@@ -155,8 +158,7 @@ extension MaintenanceScheduler {
         return .blocksNewRuns
     }
 
-    /// Updates the saved state of the run's maintenance window with the progress that the run has made since the
-    /// scheduler's last poll.
+    /// Adds the run's new progress since the scheduler's last poll to the saved state of the run's maintenance window.
     mutating func recordProgress(for run: UnattendedRunSummary?) {
         let known = record.lastRun?.id == run?.id ? record.lastRun : nil
         record.lastRun = run.map(UnattendedMaintenanceState.LastSeenProgress.init)
@@ -187,7 +189,7 @@ extension MaintenanceScheduler {
 }
 
 extension UnattendedRunSummary {
-    /// A suffix for notices that lists the nodes that are out of service. Empty if there are none.
+    /// Text to append to a notification. It lists the nodes that are out of service, and is empty if there are none.
     var outOfServiceSuffix: String {
         cordonedNodes.isEmpty ? "" : "; out of service: \(cordonedNodes.joined(separator: ", "))"
     }

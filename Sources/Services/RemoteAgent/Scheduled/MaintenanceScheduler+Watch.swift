@@ -8,7 +8,8 @@ import Support
 extension MaintenanceScheduler {
     /// How often the scheduler checks the maintenance settings and the system clock during a run.
     private static let watchInterval: Duration = .seconds(5)
-    /// If the system clock is set forward or back by more than this during a run, the scheduler stops the run.
+    /// The largest change of the system clock that is tolerated during a run. If the clock is set forward or back by
+    /// more, the scheduler stops the run.
     private static let maxClockShift: Duration = .seconds(60)
 
     /// Calls `work`, which executes a run in a child process. Stops the run if its scheduled maintenance is paused,
@@ -85,9 +86,9 @@ extension MaintenanceScheduler {
         if max(actions.clockShift - shift, shift - actions.clockShift) > Self.maxClockShift {
             return "the clock was set"
         }
-        // Stop the run if it is still active when the next maintenance window opens, for example because a step hangs.
-        // The `skip` setting may forbid maintenance on the date of the new window, and the run does not know that
-        // setting.
+        // A run may still be active when the next maintenance window opens, for example because a step hangs. The
+        // `skip` setting may forbid maintenance on the date of the new window. The run does not know that setting, so
+        // stop the run.
         if let nextOpening, time.now >= nextOpening { return "the next window has opened" }
         let entries: [ScheduledMaintenance]
         do { entries = try await entriesRetryingOnce() } catch { return Task.isCancelled ? nil : "\(error)" }
@@ -96,9 +97,9 @@ extension MaintenanceScheduler {
         return current.isSame(as: entry) ? nil : "its entry has changed"
     }
 
-    /// Reads the scheduled maintenances, and retries once, because an editor may be saving the settings file. If the
-    /// file stays unreadable, the caller stops the run. The user's broken edit may have been an attempt to pause the
-    /// maintenance.
+    /// Reads the scheduled maintenances from the settings file. Retries once after a failure, because a text editor may
+    /// be saving the file. If the file stays unreadable, the user may have tried to pause the maintenance and made a
+    /// mistake. So the caller then stops the run.
     private func entriesRetryingOnce() async throws -> [ScheduledMaintenance] {
         do { return try await actions.entries() } catch  where !(error is WorkOrderRejectedError) {
             DebugLog.dropped(error)

@@ -38,9 +38,9 @@ extension MaintenanceScheduler {
         for entry in entries {
             let closing = entry.schedule.closing(after: now)
             applyWindowChanges(of: entry, closing: closing, at: now)
-            // End the open maintenance window if it has closed, or if its computed closing time has changed. The second
-            // case is for a window that is always open (24/7). Its computed closing time moves forward once a day, so
-            // the scheduler records one result per day for it.
+            // End the current maintenance window if its closing time has passed or has changed. The closing time
+            // changes for a window that is always open (24/7): it moves forward once a day. So the scheduler records
+            // one result per day for such a window.
             if let open = record.open?[entry.name], open.closing <= now || closing ?? open.closing != open.closing {
                 closeWindow(of: entry.name)
             }
@@ -54,8 +54,8 @@ extension MaintenanceScheduler {
         }
     }
 
-    /// Handles a change of the maintenance windows in the settings. The change applies from now on, and not to past
-    /// windows. If a window is open now under both the old and the new settings, it stays open and gets the new closing
+    /// Handles a change of the maintenance windows in the settings. The change does not affect past windows. A window
+    /// may be open now under both the old and the new settings. Such a window stays open, and gets the new closing
     /// time.
     private mutating func applyWindowChanges(of entry: ScheduledMaintenance, closing: Instant?, at now: Instant) {
         let windows = entry.entry.windows.map(\.text)
@@ -87,8 +87,9 @@ extension MaintenanceScheduler {
     ///
     /// - Returns: when the next window of `entry` opens.
     private mutating func endMissedWindows(of entry: ScheduledMaintenance, at now: Instant) -> Instant? {
-        // Limit where the search for missed maintenance windows starts: not in the future, and at most `lookback` ago.
-        // The clock may have been set back, or may have jumped forward from 1970.
+        // `cursor` is the start of the search for missed maintenance windows. The clock may have been set back, so do
+        // not start in the future. The clock may also have jumped forward from 1970, so go back by at most the duration
+        // `lookback`.
         var cursor = max(
             min(record.accountedUntil?[entry.name] ?? now, now),
             now + (.zero - ScheduledMaintenance.lookback)

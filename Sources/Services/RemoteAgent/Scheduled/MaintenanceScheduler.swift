@@ -12,7 +12,7 @@ package import Support
 ///
 /// The process may be killed at any time, because the scheduler and the run save all their state.
 package struct MaintenanceScheduler: Sendable {
-    /// The maximum time between two polls, in which the scheduler checks whether maintenance is due.
+    /// The maximum time between two polls. In each poll, the scheduler checks whether maintenance is due.
     package static let pollInterval: Duration = .seconds(60)
 
     /// The name that a notification shows if it is not about one specific scheduled maintenance.
@@ -22,8 +22,8 @@ package struct MaintenanceScheduler: Sendable {
     let time: any WallClock
     var record = UnattendedMaintenanceState()
     private var isLoaded = false
-    /// The scheduled maintenances from the last successful read of the settings. While the settings are unreadable,
-    /// this list is used to record a result for each maintenance window.
+    /// The scheduled maintenances from the last successful read of the settings. If the settings become unreadable, the
+    /// scheduler keeps this list, so it can still record a result for each maintenance window.
     private(set) var entries: [ScheduledMaintenance] = []
     /// True if the last attempt to read the scheduled maintenances failed. No new run starts while this is true.
     private(set) var areEntriesStale = false
@@ -36,7 +36,7 @@ package struct MaintenanceScheduler: Sendable {
 
     /// Creates the scheduler.
     ///
-    /// - Parameter time: the clock to use. When the system clock is set, this clock must show the new time.
+    /// - Parameter time: the clock to use. It must follow changes of the system clock.
     package init(_ actions: any MaintenanceSchedulerOperations, time: any WallClock) {
         (self.actions, self.time) = (actions, time)
     }
@@ -104,8 +104,8 @@ package struct MaintenanceScheduler: Sendable {
             }
             throw error
         }
-        // Record the run's progress before ending expired maintenance windows. The progress belongs to the window in
-        // which the run started, even if that window is now over.
+        // Record the run's progress first, and end the closed maintenance windows afterwards. The run's window may have
+        // closed by now, but the progress must still be added to that window.
         recordProgress(for: last)
         updateWindows()
         if let readError { recordFailure(readError) } else { record.sentNotifications[Self.generalNoticeName] = nil }
@@ -115,9 +115,9 @@ package struct MaintenanceScheduler: Sendable {
         return run
     }
 
-    /// Loads the scheduler's saved state, unless it is already loaded. Until loading succeeds, the scheduler records no
-    /// result for any maintenance window, because the saved state may already contain that result. Windows that pass in
-    /// the meantime get their results later.
+    /// Loads the scheduler's saved state, unless it is already loaded. The saved state may already contain the result
+    /// of a maintenance window. So the scheduler records no results until loading succeeds. A window that closes before
+    /// then gets its result later.
     private mutating func loadRecord() async throws {
         if isLoaded { return }
         do {
@@ -196,8 +196,8 @@ package struct MaintenanceScheduler: Sendable {
         record.open?[name]?.problem = text
     }
 
-    /// Notifies the hooks (webhooks or commands) for the `blocked` event that maintenance cannot proceed. The same
-    /// notification is not sent again until the next maintenance window opens.
+    /// Sends a `blocked` notification to the hooks (webhooks or commands), to say that maintenance cannot proceed. The
+    /// same notification is not sent again until the next maintenance window opens.
     ///
     /// - Parameter key: identifies duplicates if the text varies, for example because it contains a port number.
     mutating func notifyBlocked(_ text: String, of name: String, once key: String? = nil) {
@@ -214,7 +214,7 @@ package struct MaintenanceScheduler: Sendable {
         record.notices = notices
     }
 
-    /// Delivers the queued notifications, and saves the scheduler's state before and after that. After a crash, a
+    /// Saves the scheduler's state, delivers the queued notifications, and saves the state again. After a crash, a
     /// notification may be sent twice, but is never lost.
     mutating func saveAndDeliver() async {
         await save()
@@ -243,8 +243,8 @@ extension UnattendedMaintenanceState.RetryBackoff? {
     /// The retry delay doubles after each failure, up to this limit.
     private static var maxRetryDelay: Duration { .seconds(600) }
 
-    /// True if the retry delay has passed. Also true if the retry time is more than `maxRetryDelay` ahead, which means
-    /// that the clock was set back.
+    /// True if the retry delay has passed. Also true if the retry time is more than `maxRetryDelay` in the future. Such
+    /// a retry time is only possible if the clock was set back.
     func allowsRetry(at now: Instant) -> Bool {
         map { $0.notBefore <= now || $0.notBefore > now + Self.maxRetryDelay } ?? true
     }

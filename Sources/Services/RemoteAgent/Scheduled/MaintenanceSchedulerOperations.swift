@@ -9,15 +9,15 @@ package struct ScheduledMaintenance: Hashable, Sendable {
     /// top-level `windows` setting.
     package var entry: ScheduledMaintenanceSettings
     package var schedule: MaintenanceWindowSchedule
-    /// The serial number of the order (a signed instruction for the agent) that has set up this maintenance. Nil if the
-    /// maintenance comes from the settings file.
+    /// The serial number of the order that has set up this maintenance. An order is a signed instruction for the agent.
+    /// Nil if the maintenance comes from the settings file.
     package var order: Int?
 
     package init(_ entry: ScheduledMaintenanceSettings, _ schedule: MaintenanceWindowSchedule, order: Int? = nil) {
         (self.entry, self.schedule, self.order) = (entry, schedule, order)
     }
 
-    /// Maintenance windows are computed correctly for at most this long into the past, including changes of daylight
+    /// How far into the past the schedule can compute maintenance windows correctly, including changes of daylight
     /// saving time.
     static let lookback: Duration = .seconds(360 * 86_400)
 
@@ -34,11 +34,12 @@ package struct ScheduledMaintenance: Hashable, Sendable {
 
     var name: String { entry.name }
 
-    /// True if both scheduled maintenances have the same settings and the same `order` (the signed instruction that set
-    /// them up, if any). Does not compare `schedule`, because its value depends on when it was computed.
+    /// True if both scheduled maintenances have the same settings, and come from the same signed instruction (`order`),
+    /// if any. The property `schedule` is not compared, because its value depends on the time of its computation.
     func isSame(as other: ScheduledMaintenance) -> Bool { entry == other.entry && order == other.order }
 
-    /// The date of `moment`, if the `skip` setting excludes that date from maintenance. Otherwise nil.
+    /// Returns the date of `moment` if maintenance is forbidden on that date. The `skip` setting lists such dates.
+    /// Otherwise nil.
     func skippedDay(at moment: Instant) -> String? {
         entry.skippedDays.isEmpty ? nil : entry.skippedDays.intersection([schedule.day(of: moment)]).first
     }
@@ -56,8 +57,8 @@ package struct MaintenancePlanSummary: Hashable, Sendable {
     /// True if the plan is empty and checks over SSH could not run, so the state of the nodes is unknown. Planning
     /// again may succeed.
     package var isUnknown = false
-    /// True if the plan leaves out nodes that need a second plan afterwards, such as the node on which Evenkeel's own
-    /// pod runs.
+    /// True if some nodes are left out of this plan, and need a second plan afterwards. An example is the node of
+    /// Evenkeel's own pod.
     package var hasMoreParts = false
     /// True if the playbook has a `needed` script, which checks whether a node needs maintenance. The plan then
     /// contains only the nodes that need it.
@@ -79,10 +80,11 @@ package protocol HookNotificationSender: Sendable {
     func log(_ text: String)
 }
 
-/// All input and output of ``MaintenanceScheduler``. Nothing is cached: each call reads again.
+/// The operations that ``MaintenanceScheduler`` uses for all its input and output. No result is cached: each call reads
+/// the current data.
 package protocol MaintenanceSchedulerOperations: HookNotificationSender {
-    /// Reads the scheduled maintenances. They come from the settings file. For the agent, they come from an order (a
-    /// signed instruction), as long as that order has enough valid signatures.
+    /// Reads the scheduled maintenances. They normally come from the settings file. `evenkeel agent` reads them from a
+    /// signed instruction (an order) instead, but only while the order has enough valid signatures.
     func entries() async throws -> [ScheduledMaintenance]
     func loadRecord() async throws -> UnattendedMaintenanceState
     /// Stores the scheduler's state. The scheduler also calls this at the end of each poll, so a failed write is
@@ -93,10 +95,10 @@ package protocol MaintenanceSchedulerOperations: HookNotificationSender {
     /// How far the system clock has been changed since this process started.
     var clockShift: Duration { get }
 
-    /// The cluster's last run. Older Evenkeel versions did not record which scheduled maintenance started a run. For
-    /// such a run, the maintenance is found by comparing plans.
+    /// Returns a summary of the cluster's last run. Older Evenkeel versions did not record which scheduled maintenance
+    /// started a run. For such a run, the run's plan is compared with the saved plan of each maintenance.
     func lastRun() async throws -> UnattendedRunSummary?
-    /// Whether the run uses the same playbook and inputs that the scheduled maintenance `entry` has now.
+    /// True if the run's playbook and inputs still match the current settings of the scheduled maintenance `entry`.
     func isCurrent(_ run: UnattendedRunSummary, for entry: ScheduledMaintenance) async throws -> Bool
     /// The name of the user who has requested a pause with `evenkeel pause`. Nil if no request is pending.
     var pauseRequest: String? { get }
@@ -106,8 +108,8 @@ package protocol MaintenanceSchedulerOperations: HookNotificationSender {
     ///
     /// - Parameter finishedNodes: the nodes to leave out, because an earlier run has already handled them.
     func plan(_ entry: ScheduledMaintenance, excluding finishedNodes: [String]) async throws -> MaintenancePlanSummary
-    /// Runs the plan that the method `plan` made last, and returns when the run's process has exited. Cancelling the
-    /// task stops the run safely. The stop is then recorded as caused by the scheduler, not by a user.
+    /// Runs the latest plan from the method `plan`, and returns when the run's process has exited. Cancelling the task
+    /// stops the run safely. The run then records that the scheduler has stopped it, and not a user.
     ///
     /// - Throws: the failure of the process. Use `lastRun` to find out whether the run had started.
     func run(_ entry: ScheduledMaintenance) async throws

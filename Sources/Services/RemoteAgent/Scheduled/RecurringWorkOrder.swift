@@ -4,12 +4,12 @@ import Foundation
 package import Planning
 import Support
 
-/// The content of a standing order, which is a signed instruction for the agent. It tells the agent to run maintenance
-/// in each maintenance window, until another order revokes it.
+/// The content of a standing order, which is a signed instruction for the agent. The order tells the agent to run
+/// maintenance in each maintenance window. It stays in effect until another order revokes it.
 package struct RecurringWorkOrder: Hashable, Sendable, Codable {
     /// The text of a settings file that contains only the `maintenance` section.
     package let settings: String
-    /// The texts of the playbooks, by the names that the settings use for them.
+    /// The texts of the playbooks. The key is the playbook's name in the settings.
     private var playbooks: [String: String] = [:]
 
     /// Reads the scheduled maintenances from a settings file, and loads their playbooks.
@@ -76,15 +76,17 @@ package struct RecurringWorkOrder: Hashable, Sendable, Codable {
         Set(try entries(named: "its settings").flatMap { try Self.uploads(of: playbook(of: $0), $0) }).sorted()
     }
 
-    /// Rejects node selectors that were copied from an anonymized snapshot. Such a snapshot has made-up labels, which
-    /// the real nodes do not have. So the selector would match no node, or with `!=` all nodes.
+    /// Rejects node selectors that were copied from an anonymized snapshot. Such a snapshot has made-up labels, and the
+    /// real nodes do not have these labels. So the selector would match no node. With the operator `!=`, it would match
+    /// all nodes.
     ///
     /// - Parameter isReplacement: returns true if a word is a made-up name in a snapshot of the cluster.
     /// - Throws: `UserError` for such a selector.
     package func rejectAnonymousLabels(_ isReplacement: (String) throws -> Bool) throws {
         for entry in try entries(named: "its settings") {
-            // A made-up name in an anonymized snapshot consists of letters and at least three digits. It never equals a
-            // word that the real cluster uses.
+            // Find the words of the selector that look like made-up names from an anonymized snapshot. Such a name
+            // consists of letters and at least three digits. A made-up name never equals a word that the real cluster
+            // uses.
             let words = Self.words(in: entry.selector ?? "").filter { $0.wholeMatch(of: /[a-z]+[0-9]{3,}/) != nil }
             guard let word = try words.first(where: isReplacement) else { continue }
             throw UserError(
@@ -116,8 +118,8 @@ package struct RecurringWorkOrder: Hashable, Sendable, Codable {
         return entries
     }
 
-    /// Returns the playbook and the inputs of each scheduled maintenance, so that people can review them before they
-    /// sign.
+    /// Returns the playbook and the inputs of each scheduled maintenance. People review them before they sign this
+    /// instruction for the agent.
     package func playbooks(named file: String) throws -> [EmbeddedPlaybook] {
         try entries(named: file).map { entry in
             EmbeddedPlaybook(file: entry.playbook, text: playbooks[entry.playbook] ?? "", inputs: entry.inputs)

@@ -19,8 +19,8 @@ package struct LastRunWithInputs: Sendable {
     }
 }
 
-/// Gives scheduled maintenance access to the settings, the saved state and the notification hooks. Used by both
-/// `evenkeel maintain` and the agent.
+/// Provides the settings, the saved state and the notification hooks that scheduled maintenance needs. Used by both
+/// `evenkeel maintain` and `evenkeel agent`.
 package protocol ScheduledMaintenanceContext: HookNotificationSender {
     /// Reads the settings file again.
     func settings() throws -> Settings
@@ -43,7 +43,7 @@ extension Settings {
     ///
     /// - Parameters:
     ///   - source: where the entries come from, for error messages.
-    ///   - now: the time around which the time zone offsets are computed.
+    ///   - now: the current time. Time zone offsets are computed for a period before and after this time.
     /// - Throws: `UserError` for an entry without any window.
     package func schedule(
         _ entries: [ScheduledMaintenanceSettings],

@@ -5,8 +5,8 @@ package import Planning
 /// Predicts how long each workload is down, or has fewer pods than desired, while a plan is executed.
 ///
 /// A wave evicts the pods of a workload in rounds. Each round evicts as many pods as the PDBs allow, and waits until
-/// the replacement pods are Ready. The workload is down during a round that evicts all its pods. A pod that fits on no
-/// other node is missing until its own node is back.
+/// the replacement pods are Ready. If one round evicts all pods, the workload is down during that round. If a pod fits
+/// on no other node, it stays Pending until its own node is back.
 package struct PlanForecast: Hashable, Sendable {
     /// The expected impact of a plan on one workload. Each duration is estimated as a range from a low to a high value.
     package struct WorkloadImpact: Hashable, Sendable {
@@ -65,7 +65,7 @@ extension PlanForecast.WorkloadImpact {
     }
 }
 
-/// The part of the error budget of an availability objective (SLO) that a plan is expected to spend.
+/// Predicts how much of the error budget of an availability objective (SLO) a plan will spend.
 package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
     package var objective: String
     /// The workloads that the objective selects in this cluster, as `NAMESPACE/NAME`.
@@ -77,11 +77,11 @@ package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
     /// The sum of the expected downtimes of the objective's workloads.
     package var secondsDown: EstimatedDurationRange
     package var secondsBelowDesired: EstimatedDurationRange
-    /// The error budget: the downtime in seconds that the objective (SLO) allows in its rolling period, summed over all
-    /// its workloads.
+    /// The error budget in seconds. This is the allowed downtime in the rolling period of the objective (SLO), summed
+    /// over all its workloads.
     package var secondsAllowed: Double
-    /// The expected downtime as a fraction of `secondsAllowed`. 0 if the objective does not count downtime from planned
-    /// maintenance.
+    /// The expected downtime as a fraction of the error budget (`secondsAllowed`). 0 if the objective (SLO) ignores
+    /// downtime from planned maintenance.
     package var spentShare: EstimatedDurationRange
     /// The workloads of the objective that are expected to be down.
     package var downWorkloads: [String]
@@ -108,7 +108,8 @@ package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
         downWorkloads = zip(matching, effects).filter { $0.1.down.high > 0 }.map { "\($0.0.namespace)/\($0.0.name)" }
     }
 
-    /// Returns a table for the terminal. The table is empty if there are no objectives.
+    /// Formats the error budget forecasts as a table for the terminal. The table is empty if there are no availability
+    /// objectives.
     package static func table(_ budgets: [ErrorBudgetForecast]) -> TextTable {
         // Omit the column that names the affected workloads if each objective has only one workload. The objective's
         // name then already shows the workload.

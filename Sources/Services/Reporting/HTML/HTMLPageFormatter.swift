@@ -33,7 +33,7 @@ package struct HTMLPageFormatter: Sendable {
     /// Translates a sentence, and fills each `…` with one of `parts`.
     package func localize(_ english: String, _ parts: HTMLMarkup...) -> HTMLMarkup { language.localize(english, parts) }
 
-    /// Translates a text that a run or a tool has produced, if a translation is known.
+    /// Translates a message from a run or from another program into the page's language, if a translation is known.
     package func translate(_ text: String) -> String { language.translate(text) }
 
     func duration(_ seconds: Double) -> String { language.translate(ReportNumberFormatter.duration(seconds)) }
@@ -43,7 +43,7 @@ package struct HTMLPageFormatter: Sendable {
     /// Renders a timestamp from the report's JSON data as an HTML `<time>` element.
     package func time(_ text: String) -> HTMLMarkup { "<time datetime=\"\(text)\">\(timeText(text))</time>" }
 
-    /// Marks a name so that browsers do not translate it.
+    /// Marks a name, such as a node name, so that browsers do not translate it.
     package func untranslated(_ text: String) -> HTMLMarkup { "<span translate=\"no\">\(text)</span>" }
 
     // MARK: Numbers that also appear in the JSON report

@@ -158,8 +158,8 @@ extension HTMLReportPage {
 }
 
 extension HTMLPageFormatter {
-    /// Returns all entries if they fit in the table. Otherwise returns only the entries with the longest duration, as
-    /// given by `length`.
+    /// Limits the number of rows in a table. Up to 60 entries are all returned. If there are more, only the 20 entries
+    /// with the longest duration (`length`) are returned.
     func limitEntries<Entry>(_ entries: [Entry], by length: (Entry) -> Double) -> (entries: [Entry], omits: Bool) {
         let (most, longest) = (60, 20)
         guard entries.count > most else { return (entries, false) }

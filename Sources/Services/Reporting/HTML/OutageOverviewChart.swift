@@ -68,8 +68,8 @@ struct OutageOverviewChart {
 }
 
 extension HTMLPageFormatter {
-    /// Renders a note that explains the pale parts of the chart, if there are any. In a pale part, a workload's health
-    /// changed too often to draw each change.
+    /// Renders a note that explains the pale parts of the chart, if there are any. A part is pale if the workload's
+    /// health changed so often that the single changes cannot be drawn.
     func mergedIntervalsNote(_ workloads: some Sequence<AvailabilityReport.Workload>) -> HTMLMarkup {
         let isCoarse = workloads.contains {
             $0.readinessSegments(until: window.end).contains { $0.isIntermittent && $0.isDegraded }

@@ -8,8 +8,8 @@ struct WorkloadReadinessPeriod {
     var wanted: Int
     var minHealthy: Int?
     var isBelowBudget: Bool
-    /// True if this segment stands for many short changes of readiness that were merged. The workload then had the
-    /// shown readiness during only parts of the interval.
+    /// True if this interval was merged from many short intervals. The workload then had the shown readiness only part
+    /// of the time.
     var isIntermittent: Bool
 
     var isDown: Bool { healthy == 0 && wanted > 0 }

@@ -280,8 +280,8 @@ enum KoreanFindingTranslations {
         "Elasticsearch is green": "Elasticsearch가 green 상태임",
     ]
 
-    /// The Korean texts of scheduling problems. They say why a pod fits on no other node, or why it cannot stay Pending
-    /// until its own node is back. In a message, each text comes after a name.
+    /// The Korean texts of scheduling problems, such as why a pod fits on no other node. Other texts say why a pod
+    /// cannot stay Pending until its own node is back. In a message, each text comes after a name.
     private static let scheduling: [String: String] = [
         "can run on no other node: …": "다른 노드에서 실행할 수 없습니다. $1",
         "can run on no other node: …; and it cannot wait for ……": "다른 노드에서 실행할 수 없습니다. $1. $2 노드의 복귀를 기다릴 수도 없습니다$3",

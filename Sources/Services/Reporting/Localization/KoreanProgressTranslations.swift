@@ -7,9 +7,9 @@ package enum KoreanProgressTranslations {
         KoreanHTMLTranslations.translations[text] ?? phrase(of: text)
     }
 
-    /// Translates a phrase or a duration into Korean, including the values of the phrase's placeholders. Does not use
-    /// the table of single words, because a value may be a name. For example, the name of a node called
-    /// `ZoneStatistics` must not be translated.
+    /// Translates a phrase or a duration into Korean, including the values of the phrase's placeholders. A value may be
+    /// a name, such as a node name, and names must not be translated. So the translations of single words are not used
+    /// here.
     private static func phrase(of text: String) -> String? {
         if let length = KoreanHTMLTranslations.duration(text) { return length }
         for phrase in phrases {

@@ -23,8 +23,8 @@ package enum ReportLanguage: String, Hashable, Sendable, CaseIterable {
             : KoreanHTMLTranslations.translations[message.id] ?? KoreanFindingTranslations.translations[message.id]
     }
 
-    /// Returns the IDs of all messages without a translation, among `message` and the messages nested in it. Names and
-    /// commands need no translation, so they are ignored.
+    /// Returns the IDs of the messages that have no translation. Checks `message` and all messages nested in it. Names
+    /// and commands need no translation, so they are ignored.
     package func untranslatedIDs(in message: LocalizableMessage) -> [String] {
         let hasWords = message.literals.contains { $0.contains(where: \.isLetter) }
         let own = self != .en && hasWords && translation(of: message) == nil ? [message.id] : []
@@ -55,7 +55,7 @@ package enum ReportLanguage: String, Hashable, Sendable, CaseIterable {
         }
     }
 
-    /// Translates a text that a run or a tool has produced, if a translation is known.
+    /// Translates a message from a run or from another program into this language, if a translation is known.
     package func translate(_ text: String) -> String {
         self == .en ? text : KoreanProgressTranslations.translation(of: text) ?? text
     }

@@ -18,7 +18,7 @@ package struct RecentBurnRate: Hashable, Sendable {
     /// The burn rate. At a rate of 1, the error budget is used up exactly at the end of the objective's rolling period.
     package var rate: Double { spent / allowed }
 
-    /// Describes by how much the burn rate is too high. Nil if the rate is below `limit`.
+    /// Returns a message that the error budget is being spent too fast. Nil if the burn rate is below `limit`.
     package func excess(over limit: Double) -> String? {
         if rate < limit { return nil }
         let down = workloads.prefix(3).map { "\($0.namespace)/\($0.name)" }.joined(separator: ", ")
@@ -32,9 +32,10 @@ package struct RecentBurnRate: Hashable, Sendable {
 }
 
 extension AvailabilityHistory {
-    /// Computes the burn rate of the error budget over the most recent period of `length`. Unobserved time counts as
-    /// uptime. Otherwise a short outage would give a very high rate at the start of a run, when little has been
-    /// observed.
+    /// Computes the burn rate of the error budget over the most recent period of `length`.
+    ///
+    /// Unobserved time counts as uptime. The reason is that little time has been observed at the start of a run.
+    /// Compared with only that time, even a short outage would give a very high rate.
     ///
     /// - Returns: nil if no workload of the objective was observed.
     package func burn(of named: WorkloadSLO, over length: Duration) -> RecentBurnRate? {

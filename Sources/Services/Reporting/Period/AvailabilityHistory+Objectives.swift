@@ -52,7 +52,8 @@ extension AvailabilityHistory {
         )
     }
 
-    /// True if the objective was met, and nil if too little was observed. An overspent error budget always gives false.
+    /// True if the availability objective (SLO) was met. False if the error budget is overspent, even if little time
+    /// was observed. Otherwise nil if too little time was observed to decide.
     private static func isMet(
         _ budget: ErrorBudget,
         _ objective: AvailabilitySLO,
@@ -109,8 +110,9 @@ extension AvailabilityHistory {
         var (tally, time) = (AvailabilityTotals(), Duration.zero)
         for id in workloads {
             tally = tally + self.tally(of: id, in: window)
-            // `presence` is nil for a workload without a replica count. Such a workload never counts as down, so it
-            // must not increase the allowed downtime either.
+            // Add the time in which the workload existed. The allowed downtime is computed from this sum. A workload
+            // without a replica count never counts as down, so it must add no time. `presence` is nil for such a
+            // workload.
             time += presence(of: id, in: window)?.duration ?? .zero
         }
         return (tally, time)

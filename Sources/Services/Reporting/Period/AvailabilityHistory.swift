@@ -50,8 +50,8 @@ package struct AvailabilityHistory: Sendable {
     private(set) var onlyRun: String?
     /// All recorded runs, the earliest first.
     let runs: [AnalyzedRun]
-    /// The intervals in which runs had any node out of service. Each interval is slightly extended, because the clocks
-    /// behind different records may differ.
+    /// The intervals in which runs had any node out of service. Each interval is slightly extended, because it is
+    /// compared with times from other clocks.
     private let outOfServiceIntervals: [TimeRange]
     /// The intervals in which a node with an API server or an etcd member was out of service.
     let controlPlaneMaintenance: [TimeRange]
@@ -142,16 +142,18 @@ package struct AvailabilityHistory: Sendable {
         return (workloads.mapValues(HealthTimeline.counted), budgets.mapValues(HealthTimeline.counted), selections)
     }
 
-    /// Returns the intervals in which an outage of the workload counts as planned. Usually, these intervals follow the
-    /// evictions of the workload's pods. DaemonSet pods are never evicted, so for a DaemonSet the maintenance of any
-    /// node is used.
+    /// Returns the intervals in which an outage of the workload counts as planned. Usually, each interval begins with
+    /// the eviction of one of the workload's pods. DaemonSet pods are never evicted. So for a DaemonSet, returns the
+    /// intervals in which any node was out of service.
     func maintenance(of workload: WorkloadID) -> [TimeRange] {
         workload.kind == "DaemonSet" ? outOfServiceIntervals : disruptions.intervals(workload)
     }
 
-    /// Returns the earliest time from which records must be loaded for a report that begins at `start`. To classify an
-    /// outage as planned, the report needs the outage's beginning and the workload's health before the run. So if a run
-    /// may still affect workloads at `start`, the result is shortly before that run began.
+    /// Returns how far back records must be loaded for a report that begins at `start`.
+    ///
+    /// An outage at `start` may have been caused by a run that began earlier. To decide this, the report needs the
+    /// outage's beginning and the workload's health before the run. In that case, the result is shortly before the
+    /// run's beginning. Otherwise the result is `start`.
     package static func earliestRelevantInstant(
         of runs: [JournaledRun],
         reachingTo start: Instant,
@@ -177,15 +179,15 @@ package struct AvailabilityHistory: Sendable {
         return (start, end)
     }
 
-    /// Returns a copy whose reports list only this run. The availability figures still include all outages, also those
-    /// that have nothing to do with this run.
+    /// Returns a copy of the history whose reports list only the run `id`. The availability figures still include all
+    /// outages, even if that run did not cause them.
     package func showing(onlyRun id: String) -> AvailabilityHistory {
         var ledger = self
         ledger.onlyRun = id
         return ledger
     }
 
-    /// Returns the runs that a report on the time range `window` lists. This includes a run that crashed at once and
+    /// Returns the runs to list in a report on the time range `window`. A run is listed even if it crashed at once and
     /// has no duration.
     func listedRuns(in window: TimeRange) -> [AnalyzedRun] {
         if let onlyRun { return runs.filter { $0.run.id == onlyRun } }
@@ -229,8 +231,8 @@ package struct AvailabilityHistory: Sendable {
         Set(nodes.keys).union(outOfServiceByNode.keys).union(runs.flatMap { $0.nodeTimelines.map(\.name) }).sorted()
     }
 
-    /// Returns the nodes that became NotReady up to a minute before or after `moment`. The margin is needed because a
-    /// cluster can take a minute to treat a failed node's pods as lost. Nil if there are no such nodes.
+    /// Returns the nodes that became NotReady within one minute before or after `moment`. Nil if there are none. The
+    /// margin is needed because the pods of a failed node can count as healthy for another minute.
     func nodesLost(around moment: Instant) -> [String]? {
         let lost = nodeLosses.drop { $0.at < moment + .seconds(-60) }.prefix { $0.at <= moment + .seconds(60) }
         return lost.isEmpty ? nil : Set(lost.map(\.node)).sorted()

@@ -55,7 +55,7 @@ extension AvailabilityReport {
         }
 
         package var wasAffected: Bool { secondsDown > 0 || secondsBelowBudget > 0 }
-        /// True if enough of the period was observed to state an availability for all of it.
+        /// True if the availability is known for the whole period, because enough of the period was observed.
         var isKnown: Bool { availability != nil && MonitoringCoverageThreshold.isEnough(coverage) }
     }
 

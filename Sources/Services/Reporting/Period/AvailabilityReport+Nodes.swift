@@ -5,7 +5,7 @@ extension AvailabilityReport {
     package struct Node: Hashable, Sendable, Codable {
         package var node: String
         package var zone: String?
-        /// The total time from each cordon to its uncordon, by Evenkeel or by any other actor.
+        /// The total seconds for which the node was cordoned, whether Evenkeel cordoned it or not.
         package var secondsOutOfService: Double
         package var maintenanceCount: Int
         package var failed: Int

@@ -15,8 +15,8 @@ extension AvailabilityReport {
         package var secondsInterval: Double
         /// Availability figures in which an outage lasts from the first failed attempt to the next successful one.
         package var figures: AvailabilityStatistics
-        /// The upper bound of the downtime: from the last successful attempt before each outage to the first one after
-        /// it.
+        /// The upper bound of the downtime, in seconds. Each outage is measured from the last successful probe attempt
+        /// before the outage to the first successful attempt after it.
         package var secondsDownAtMost: Double
         /// For comparison with the probe: the workload's downtime in seconds according to the readiness of its pods.
         /// Nil if the readiness was not recorded.

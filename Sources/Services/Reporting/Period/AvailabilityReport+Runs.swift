@@ -8,9 +8,9 @@ extension AvailabilityReport {
     package struct Run: Hashable, Sendable, Codable {
         package var id: String
         package var purpose: String
-        /// The display name for two special kinds of run: a control-plane upgrade that can still be rolled back, and
-        /// its rollback. Nil for other runs. The `purpose` field cannot identify these two kinds, because it is
-        /// "service" (general maintenance) for both.
+        /// The display name of a special run. Set only for a control-plane upgrade that can still be rolled back, and
+        /// for its rollback. The property `purpose` cannot identify these runs, because its value is "service" (general
+        /// maintenance) for both.
         package var label: String?
         package var startedBy: String
         package var startedAt: String
@@ -34,11 +34,11 @@ extension AvailabilityReport {
         package var refusals: Int
         /// The total number of retries of playbook steps in the run.
         package var retries: Int
-        /// The seconds that the run waited between waves. Before a wave starts, it must be validated against the live
-        /// cluster, and the user's conditions (gates) must be met.
+        /// The seconds that the run waited between waves. Before each wave, the run validates the wave against the live
+        /// cluster. It also waits until the conditions that the user has configured are met.
         package var secondsWaiting: Double
         package var nodeMeanTimeOut: Double?
-        /// The mean number of evictions per pod that the plan moves. Nil before the run has finished.
+        /// The average number of times that each moved pod was evicted. Nil before the run has finished.
         package var movesPerPod: Double?
         package var waves: [Wave]
         package var maintenances: [NodeMaintenance]

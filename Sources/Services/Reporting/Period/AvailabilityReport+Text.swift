@@ -55,8 +55,9 @@ extension AvailabilityReport.Run {
     /// The run's title, such as `Upgrade to v1.36.2`.
     var title: String { label ?? purposeTitle }
 
-    /// The run's title for CSV output. Unlike `title`, this is just "Maintenance" for a rollback, and for an upgrade
-    /// that can still be rolled back. The text must stay the same, because users' scripts select CSV rows by it.
+    /// The run's title for CSV output. A rollback, or an upgrade that can still be rolled back, is just called
+    /// "Maintenance" here, unlike in `title`. Do not change these texts, because users' scripts select CSV rows by
+    /// them.
     var purposeTitle: String {
         purpose == "service" ? "Maintenance" : purpose.prefix(1).uppercased() + purpose.dropFirst()
     }
@@ -75,7 +76,8 @@ extension AvailabilityReport.Run {
     /// The run's result and progress, such as `Upgrade to v1.36.2 halted: 6 of 11 nodes done`.
     var headline: String { "\(title) \(stateLabel): \(returned) of \(totalNodeCount) nodes done" }
 
-    /// Names the nodes that were in progress or had failed when the run stopped early. Nil if there are none.
+    /// A text that names the unfinished nodes of a run that stopped early. These nodes were in progress or had failed.
+    /// Nil if there are none.
     var unfinishedNodesText: String? {
         if [.finished, .running].contains(state) { return nil }
         let open = maintenances.filter { ![.returned, .recovered, .skipped, .pending].contains($0.state) }.map(\.node)

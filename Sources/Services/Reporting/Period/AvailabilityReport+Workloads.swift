@@ -22,12 +22,12 @@ extension AvailabilityReport {
         package var to: String
         /// The observed length of the outage, in seconds.
         package var seconds: Double
-        /// True if a run's maintenance accounts for the whole outage. If the outage extends beyond the report's period,
-        /// only the part within the period is considered.
+        /// True if the whole outage was caused by a run's maintenance. Only the part of the outage within the report's
+        /// period is checked.
         package var planned: Bool
         /// True if the end of the outage was observed, even if the end was after the report's period.
         package var over: Bool
-        /// The run that evicted a pod of the workload when the outage began. Nil if there was none.
+        /// The run that caused the outage by evicting a pod of the workload. Nil if no run caused it.
         package var cause: OutageCause?
         /// The nodes that became NotReady when the outage began. Nil if there were none, or if Evenkeel caused the
         /// outage.
@@ -139,8 +139,8 @@ extension AvailabilityHistory {
 }
 
 extension AvailabilityReport.ReadinessSample {
-    /// Compares two readiness states. The order from worst to best is: down, PDB violated, unobserved. Among all other
-    /// states, fewer healthy pods is worse.
+    /// True if this readiness state is worse than `other`. Being down is worst, followed by a violated PDB, and then by
+    /// being unobserved. Among all other states, the one with fewer healthy pods is worse.
     fileprivate func isWorse(than other: Self) -> Bool {
         (rank, healthy ?? 0) < (other.rank, other.healthy ?? 0)
     }

@@ -32,7 +32,8 @@ package struct AvailabilityReport: Hashable, Sendable, Codable {
     package var runs: [Run]
     /// The statistics of each playbook step, sorted by step name.
     package var steps: [PlaybookStepStatistics]
-    /// The previous month, or the previous period of the same length, for comparison. Nil if it was not observed.
+    /// The figures of the previous month, or of the previous period of the same length, for comparison. Nil if that
+    /// period was not observed.
     package var previous: PreviousPeriod?
 
     package struct PreviousPeriod: Hashable, Sendable, Codable {

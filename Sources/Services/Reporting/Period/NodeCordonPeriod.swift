@@ -1,12 +1,12 @@
 import Availability
 import ClusterModel
 
-/// A period in which a node was out of service: from its cordon to its uncordon, by Evenkeel or by any other actor.
+/// A period in which a node was out of service, from its cordon to its uncordon. The cordon may come from Evenkeel, a
+/// user or another tool.
 struct NodeCordonPeriod {
     var interval: TimeRange
-    /// The part of the cordon period in which a run or a person worked on the node. This part can be shorter than the
-    /// whole period, because a run may end and leave the node cordoned. If the node fails after the run's end, the
-    /// downtime counts as unplanned.
+    /// The part of the cordon period in which a run or a person worked on the node. A run may end and leave the node
+    /// cordoned, so this part can be shorter than the whole period. Node downtime after this part counts as unplanned.
     private(set) var maintenanceInterval: TimeRange
     /// True if Evenkeel drained the node, in a run or in a manual drain.
     var isMaintenance: Bool
@@ -38,9 +38,9 @@ struct NodeCordonPeriod {
             let cordons = seen.outages(in: TimeRange(from: first, to: now)).map {
                 TimeRange(from: $0.start, to: $0.end)
             }
-            // Do not count a cordon twice. Skip a cordon that `evenkeel watch` saw, if it begins within a period that a
-            // run or a manual drain has recorded. Both records describe the same cordon, even if their end times
-            // differ.
+            // Add the cordons that `evenkeel watch` saw, but do not count a cordon twice. A run or a manual drain may
+            // have recorded the same cordon, possibly with another end time. So skip a cordon if it begins within such
+            // a recorded period.
             all[node, default: []] += cordons.filter { cordon in !known.contains { $0.containsStart(of: cordon) } }.map
             {
                 NodeCordonPeriod(interval: $0, isMaintenance: false, failed: false)
@@ -66,8 +66,8 @@ struct NodeCordonPeriod {
         if absence.isOver || interval.end <= end { return }
         knownCordonedUntil = end
         guard let seen else { return }
-        // Search the observations for the uncordon only from the time `first` on. Earlier observations may still show
-        // the node as it was before the cordon.
+        // `first` is the time where the search for the uncordon starts. Earlier observations may still show the node as
+        // schedulable from before the cordon, which would look like an uncordon.
         let first = max(end, interval.start + VoluntaryDisruptions.clockTolerance)
         let steps = seen.steps[max(0, seen.indexOfStep(after: first) - 1)...]
         if let open = steps.first(where: { $0.observed && !$0.isDown }) {
@@ -75,9 +75,9 @@ struct NodeCordonPeriod {
         }
     }
 
-    /// Shortens a period without a recorded uncordon, if another run cordoned the node again at `next`. The node must
-    /// have been uncordoned at some unknown time before `next`. So the period ends at the last time when the node is
-    /// known to have been cordoned.
+    /// Shortens this period if its uncordon was not recorded, and another run cordoned the node again at the time
+    /// `next`. The node must have been uncordoned before `next`, but the exact time is unknown. So the period ends at
+    /// the last time when the node was known to be cordoned.
     private func endingBefore(_ next: Instant) -> NodeCordonPeriod {
         guard let knownCordonedUntil, interval.end > next else { return self }
         var ended = self

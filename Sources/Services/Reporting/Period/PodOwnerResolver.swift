@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Finds the workload of a pod from the pod's name, which is all that a run records about a pod.
+/// Finds the workload of a pod from the pod's name. A run does not record which workload owns a pod.
 struct PodOwnerResolver {
     /// The known workloads, keyed by namespace and name. Workloads of different kinds may share a key.
     private var workloads: [String: [WorkloadID]] = [:]
@@ -39,8 +39,8 @@ struct PodOwnerResolver {
         return long.count == 1 ? long[0] : named.first?.id
     }
 
-    /// Returns the workloads whose name is a prefix of the pod's name, the longest first, each with the remaining
-    /// suffix.
+    /// Returns the workloads whose name is a prefix of the pod's name, the longest name first. Each result also has the
+    /// rest of the pod's name.
     private func candidates(in pod: PodID) -> [(id: WorkloadID, rest: Substring)] {
         var found: [(id: WorkloadID, rest: Substring)] = []
         var name = pod.name[...]

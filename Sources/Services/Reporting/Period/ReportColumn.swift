@@ -71,8 +71,8 @@ enum ReportNumericValue {
     case percent(Double?)
     /// The fraction of the time that was observed.
     case coverage(Double?)
-    /// A fraction for which more is worse, such as the used part of an error budget or the share of failures. It is
-    /// rounded up for display.
+    /// A fraction where a higher value is worse, such as the used part of an error budget. It is rounded up for
+    /// display.
     case fraction(Double?)
 
     var value: Double? {

@@ -15,8 +15,8 @@ package struct ReportPeriod: Hashable, Sendable {
         self.zone = zone
     }
 
-    /// Creates the calendar month `YYYY-MM`, from its first midnight to that of the next month. Respects daylight
-    /// saving time.
+    /// Creates the period of the calendar month `YYYY-MM`. The period begins and ends at midnight in `zone`, and
+    /// respects daylight saving time.
     package init?(month text: String, zone: TimeZone) {
         let parts = text.split(separator: "-", omittingEmptySubsequences: false).map { Int($0) }
         guard text.count == 7, parts.count == 2, let year = parts[0], let month = parts[1] else { return nil }
@@ -91,7 +91,8 @@ package struct LocalTimeFormatter: Sendable {
     /// Formats the instant as `09:30:15`.
     package func clock(_ instant: Instant) -> String { String(text(instant).suffix(8)) }
 
-    /// Adds the zone's offset, so that the instant's UTC text shows the local time.
+    /// Returns the instant shifted by the time zone's offset. When the result is formatted as UTC, the text shows the
+    /// local time.
     private func shifted(_ instant: Instant) -> Instant {
         let date = Date(timeIntervalSince1970: Double(instant.milliseconds) / 1000)
         return Instant(milliseconds: instant.milliseconds + Int64(zone.secondsFromGMT(for: date)) * 1000)

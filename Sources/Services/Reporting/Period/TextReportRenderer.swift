@@ -211,8 +211,8 @@ package enum TextReportRenderer {
         return table
     }
 
-    /// Returns the report's footer. The footer says how many workloads and nodes appear in no table, because nothing
-    /// happened to them or there is no data.
+    /// Returns the report's footer, which counts the workloads and nodes that appear in no table. They are left out
+    /// because nothing happened to them, or because there is no data.
     private static func footer(_ report: AvailabilityReport) -> String {
         let affected = report.workloads.count(where: \.figures.wasAffected)
         let unseen = report.workloadsWithoutData

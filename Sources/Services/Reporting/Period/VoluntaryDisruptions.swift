@@ -9,12 +9,13 @@ package struct VoluntaryDisruptions {
     private var times: [WorkloadID: [TimeRange]] = [:]
     private var causes: [WorkloadID: [(time: TimeRange, cause: AvailabilityReport.OutageCause)]] = [:]
 
-    /// The margin for comparing the times of health samples with the times of a run's events. Both are written
-    /// independently, so a sample may be slightly earlier than the eviction that caused it.
+    /// The tolerance for comparing the time of a health sample with the time of a run's event. Samples and events are
+    /// recorded independently. So a sample can show the effect of an eviction slightly before the eviction's own
+    /// timestamp.
     static let clockTolerance: Duration = .seconds(5)
 
-    /// How long a workload may still be affected after a run has finished a node. This equals the run's default timeout
-    /// for workload recovery.
+    /// How long a workload may still be affected after a run has finished a node. By default, a run waits equally long
+    /// for workloads to become healthy again.
     static let recoveryTimeout: Duration = .seconds(900)
 
     /// Computes the disrupted intervals of each workload from the evictions of the runs.
@@ -50,16 +51,16 @@ package struct VoluntaryDisruptions {
             .cause
     }
 
-    /// Returns the interval in which one eviction disrupted the workload. The interval ends when as many pods are
-    /// healthy as before the eviction. It ends at the latest `recoveryTimeout` after the run's work on the node. Nil if
-    /// the workload was already down.
+    /// Returns the interval in which one eviction disrupted the workload. The interval ends when the workload has as
+    /// many healthy pods as before the eviction. At the latest, it ends `recoveryTimeout` after the run has finished
+    /// working on the node. Nil if the workload was already down.
     private static func time(of move: RecordedEviction, _ seen: HealthTimeline) -> TimeRange? {
         let start = move.at + (.zero - clockTolerance)
         let before = seen.maxHealthy(from: start, through: move.at)
         if before == 0 { return nil }
         let limit = move.workedUntil + recoveryTimeout
-        // Find when the eviction reduced the number of healthy pods. Search up to the time when the evicted pod was
-        // gone. A replacement pod may be Ready long before the old pod has ended, so the number can drop late.
+        // Find when the eviction reduced the number of healthy pods. The number can drop late, because the replacement
+        // pod may be Ready long before the evicted pod ends. So search until the evicted pod is gone.
         let loss = seen.loss(of: before, since: start, by: move.at, to: move.goneAt + clockTolerance)
         let end = seen.next(healthy: before, from: loss ?? move.goneAt + clockTolerance) ?? limit
         return TimeRange(from: start, to: min(end, limit))
@@ -106,8 +107,8 @@ extension AnalyzedRun {
             // After a manual drain, the work on the node lasts until the node is uncordoned.
             case .finished where isManualDrain: end = outOfServiceIntervals().last?.end ?? entry.at
             case .halted, .finished, .aborted: (end, returns) = (entry.at, [:])
-            // This event shows that a new process has continued the run. So the work of the previous process ended at
-            // the time of the event before this one.
+            // This event shows that a new process has continued the run. So the previous process stopped working at the
+            // time of the preceding journal event.
             case .sessionStarted, .resumed: (end, returns) = (events[max(index - 1, 0)].at, [:])
             default: break
             }
@@ -159,16 +160,16 @@ extension HealthTimeline {
         observedSteps(from: start, through: end).map(\.healthy).max()
     }
 
-    /// Returns when the number of healthy pods fell below `count` because of an eviction. Nil if the number did not
-    /// fall. Ignores an earlier drop, if `count` pods were healthy again by the time `eviction`.
+    /// Returns when an eviction made the number of healthy pods fall below `count`. Nil if the number did not fall. An
+    /// earlier drop is ignored if the workload had recovered from it before the eviction.
     fileprivate func loss(of count: Int?, since start: Instant, by eviction: Instant, to end: Instant) -> Instant? {
         let seen = observedSteps(from: start, through: end)
         let whole = seen.lastIndex { $0.at <= eviction && $0.hasHealthyPods(count) }
         return seen.dropFirst(whole.map { $0 + 1 } ?? 0).first { !$0.hasHealthyPods(count) }?.at
     }
 
-    /// Returns the first instant from `start` on at which at least `count` pods were healthy. If `count` is nil or
-    /// above the desired number of pods, the desired number is used.
+    /// Returns the first time, at or after `start`, when at least `count` pods were healthy. If `count` is nil or above
+    /// the desired number of pods, the desired number is used.
     fileprivate func next(healthy count: Int?, from start: Instant) -> Instant? {
         if let step = step(at: start), step.hasHealthyPods(count) { return start }
         return steps[indexOfStep(after: start)...].first { $0.hasHealthyPods(count) }?.at

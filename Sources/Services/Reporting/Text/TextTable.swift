@@ -88,7 +88,8 @@ package struct TextTable: Hashable, Sendable {
         return columns.indices.map { column in lines.map { TerminalText.width($0[column].text) }.max() ?? 0 }
     }
 
-    /// The smallest possible width of the table, with every column that has `mayShrink` truncated as far as allowed.
+    /// The smallest possible width of the table. For this width, every column with `mayShrink` is truncated as far as
+    /// allowed.
     private var minWidth: Int {
         zip(columns, naturalWidths).reduce(Self.gap.count * max(0, columns.count - 1)) { sum, column in
             sum + (column.0.mayShrink ? min(column.1, Self.minColumnWidth) : column.1)

@@ -30,8 +30,8 @@ package enum TextWrapper {
         }.joined()
     }
 
-    /// Wraps a comma-separated list of names to at most `maxLines` lines. If names are omitted, `more` makes the
-    /// closing text from their number, such as "and 3 more".
+    /// Wraps a comma-separated list of names to at most `maxLines` lines. Names that do not fit are replaced by a text
+    /// such as "and 3 more". The closure `more` builds that text.
     package static func list(
         _ names: [String],
         width: Int,

@@ -29,7 +29,7 @@ package struct DemoFolder: Sendable {
     /// Deletes the folder with all its files.
     package func remove() { try? FileManager.default.removeItem(atPath: root) }
 
-    /// Writes the settings file, in which all nodes use this SSH port.
+    /// Writes the demo's settings file. In these settings, all nodes use `port` for SSH.
     package func writeSettings(port: Int) throws {
         let settings = """
             cluster: practice

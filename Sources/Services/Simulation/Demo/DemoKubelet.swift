@@ -1,5 +1,5 @@
-/// Simulates the kubelets of the demo. When the playbook has installed a version on a node, reports that version to the
-/// fake API server.
+/// Simulates the kubelets of the demo. After the playbook has installed a version on a node, the simulated kubelet
+/// reports that version to the fake API server.
 package struct DemoKubelet: Sendable {
     private let server: FakeAPIServer
     private let folder: DemoFolder

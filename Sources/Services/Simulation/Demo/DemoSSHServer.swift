@@ -1,6 +1,6 @@
 import Foundation
 
-/// A real sshd on loopback addresses, with its own keys, that stands in for the demo's nodes.
+/// A real sshd that plays the role of all the demo's nodes. It listens on loopback addresses, and has its own keys.
 package struct DemoSSHServer: Sendable {
     package let port: Int
     private let program: String
@@ -38,8 +38,8 @@ package struct DemoSSHServer: Sendable {
         _ session: String
     ) -> String {
         let listening = addresses.map { "ListenAddress \($0)" }.joined(separator: "\n")
-        // Without PAM, sshd treats an account without a password as locked, and refuses the login. But sshd can use PAM
-        // only if it runs as root.
+        // Enable PAM if sshd runs as root. Without PAM, sshd treats an account without a password as locked, and
+        // refuses the login. Only root can use PAM.
         return """
             Port \(port)
             \(listening)

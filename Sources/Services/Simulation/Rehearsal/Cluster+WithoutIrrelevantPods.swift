@@ -5,7 +5,7 @@ extension Cluster {
     /// these pods, and they do not restrict where other pods run. Their requests are subtracted from their nodes'
     /// allocatable resources.
     ///
-    /// So the CPU time of a simulated run depends only on the pods that can change.
+    /// Removing these pods makes the simulation faster, because it then handles only the pods that can change.
     var withoutInertPods: Cluster {
         let areCounted = mapByTemplate { pod in pod.isDaemon && budgets.contains { $0.selects(pod) } }
         var taken: [String: ResourceAmounts] = [:]
@@ -26,8 +26,9 @@ extension Cluster {
         return other
     }
 
-    /// The cluster as it will be after all terminating pods have ended. If a terminating pod has no replacement pod
-    /// yet, the old pod stands in for the replacement. It is then kept, and marked as Running and Ready.
+    /// The cluster as it will be after all terminating pods have ended. A terminating pod is removed if it needs no
+    /// replacement, or already has one. Otherwise it is kept and marked as Running and Ready, to represent its future
+    /// replacement.
     var withoutTerminatingPods: Cluster {
         var staying: [WorkloadID: Int] = [:]
         for pod in pods where !pod.terminating && !pod.isFinished {

@@ -1,8 +1,7 @@
 /// The result of simulating an update that breaks every node, such as a bad image or package.
 package struct BadUpdateBlastRadius: Sendable, Hashable, Encodable {
     package var runs: Int
-    /// The number of nodes that are out of service when the bad update has stopped the run. This is the median over all
-    /// simulated runs. The next property, `worst`, is the maximum.
+    /// The number of nodes that the bad update breaks before the run stops. This is the median over all simulated runs.
     package var median: Int
     package var worst: Int
     /// The number of simulated runs that finished without noticing the bad update.

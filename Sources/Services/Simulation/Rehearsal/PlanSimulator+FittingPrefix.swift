@@ -15,8 +15,8 @@ package struct WavesWithinMaintenanceWindow: Sendable, Hashable, Encodable {
 }
 
 extension PlanSimulator {
-    /// Waves count as fitting in the maintenance window if at most this fraction of the simulated runs finishes too
-    /// late.
+    /// The fraction of simulated runs that may finish after the maintenance window has closed. If more runs are late,
+    /// the waves do not fit in the window.
     private static let maxLateFraction = 0.05
 
     /// Finds how many of the plan's first waves finish within the maintenance window in almost all simulated runs. Nil
@@ -48,7 +48,8 @@ extension PlanSimulator {
         return best
     }
 
-    /// True if the whole plan takes longer than the maintenance window in more than a few simulated runs.
+    /// True if the maintenance window is too short for the whole plan. This is the case if more than 5 % of the
+    /// simulated runs finish late.
     package static func isWindowTooShort(_ window: Double, for results: [SimulatedRun]) -> Bool {
         Double(results.count { $0.duration ?? 0 > window }) > Double(results.count) * maxLateFraction
     }

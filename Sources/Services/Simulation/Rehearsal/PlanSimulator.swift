@@ -34,8 +34,8 @@ package struct PlanSimulator: Sendable {
         judgedBy opinion: @escaping WaveValidationCache.ValidatorDecorator = { $0 }
     ) {
         let plan = plan.withExtendedWaivers
-        // Simulate the cluster as the plan expects it. If the plan replaces nodes, each new node gets the labels and
-        // taints of its old node before the first eviction.
+        // Simulate the cluster as the plan expects it. A plan may replace old nodes with new nodes. In that case, each
+        // new node gets the labels and taints of its old node before the first eviction.
         let cluster = plan.request.expectedCluster(from: cluster)
         (self.plan, self.cluster, self.conditions, self.seed) = (plan, cluster, conditions, seed)
         (self.pace, self.drainAhead, self.progress) = (pace, drainAhead, progress)
@@ -94,8 +94,7 @@ package struct NodeFailureAnalysis: Sendable {
     /// outage.
     package struct WorkloadOutage: Hashable, Sendable, Encodable {
         package var workload: String
-        /// The node that failed in the simulation. The next property, `after`, is the last node that the run had
-        /// cordoned before the failure.
+        /// The node that failed in the simulation.
         package var node: String
         package var after: String
         package var seconds: Double
@@ -113,9 +112,9 @@ package struct NodeFailureAnalysis: Sendable {
 }
 
 extension PlanSimulator {
-    /// Simulates runs in which exactly one node fails. The failure happens just after one of the run's cordons. Tries
-    /// each node as the failing node, at each of the cordons. If there are more than `maxCases` combinations, simulates
-    /// an evenly spaced sample.
+    /// Simulates runs in which exactly one node fails. Each case combines a failing node with a failure time. The
+    /// possible failure times are just after each cordon of the run. If there are more than `maxCases` combinations,
+    /// only an evenly spaced sample is simulated.
     package func simulateNodeFailures(maxCases: Int) async -> NodeFailureAnalysis {
         let faultless = SimulatedRunRandomValues(
             input,
@@ -174,8 +173,8 @@ extension PlanSimulator {
 
 // MARK: Suggestions
 
-/// A change that may improve the plan, such as one more node. Includes the results of repeating the simulated runs with
-/// this change.
+/// A change that may improve the plan, such as adding a node to the cluster. Includes the results of the simulated runs
+/// with this change.
 package struct SimulatedPlanImprovement: Sendable {
     package var change: String
     package var runs: [SimulatedRun]
@@ -239,8 +238,9 @@ extension PlanSimulator {
 }
 
 extension Plan {
-    /// The plan with a far later expiry date for each valid waiver (a finding that the user has accepted). The
-    /// simulation uses its own date, at which the waivers might otherwise have expired.
+    /// A copy of the plan whose waivers (findings that the user has accepted) expire in the far future. The simulation
+    /// uses its own date, so valid waivers could otherwise count as expired. Waivers that had expired before the plan
+    /// was made are removed.
     fileprivate var withExtendedWaivers: Plan {
         var plan = self
         plan.policy.waivers = policy.waivers.filter { createdAt < $0.expires }.map { waiver in

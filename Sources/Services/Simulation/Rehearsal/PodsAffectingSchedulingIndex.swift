@@ -28,8 +28,8 @@ struct PodsAffectingSchedulingIndex: Sendable {
         if case .moving = member { rowOfPod.append(rows.count - 1) }
     }
 
-    /// Computes which groups of pods have inter-pod rules, such as anti-affinity, about each other. Call this after the
-    /// last pod was added.
+    /// Finds the related groups of pods. Two groups are related if an inter-pod rule of one group, such as
+    /// anti-affinity, selects the other group. Call this after the last pod was added.
     mutating func relate(namespaces: [String: Labels]) {
         related = Array(repeating: [], count: rows.count)
         let byNamespace = Dictionary(grouping: rows.indices) { rows[$0].sample.id.namespace }
@@ -48,7 +48,7 @@ struct PodsAffectingSchedulingIndex: Sendable {
 
     func hasAny(_ pod: Int) -> Bool { !related[rowOfPod[pod]].isEmpty }
 
-    /// Returns the pods that an inter-pod rule, such as anti-affinity, connects with `pod`, in no particular order. The
-    /// result may include `pod` itself.
+    /// Returns the pods that are related to `pod` by an inter-pod rule, such as anti-affinity. The result has no
+    /// particular order, and may include `pod` itself.
     func relatedPods(_ pod: Int) -> [PeerPod] { related[rowOfPod[pod]].flatMap { rows[$0].members } }
 }

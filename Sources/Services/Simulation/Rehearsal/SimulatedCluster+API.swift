@@ -27,8 +27,8 @@ extension SimulatedCluster {
         return evict(number) ? .admitted : .blockedByBudget(message: "its budget is spent")
     }
 
-    /// Deletes a pod regardless of its PDB. A run does so only if the user has allowed it with a waiver (an accepted
-    /// finding).
+    /// Deletes a pod regardless of its PDB. A run does this only if the user has explicitly accepted the deletion (with
+    /// a waiver).
     package mutating func delete(uid: String) -> EvictionOutcome {
         guard let number = pod(uid) else { return .gone }
         _ = evict(number, isForced: true)

@@ -137,8 +137,8 @@ package struct SimulatedCluster: Sendable {
         remove(pod)
     }
 
-    /// Removes a pod whose termination time has come. Exception: some pods must keep running until their replacement
-    /// pod has started. If the replacement fits on no node, the old pod stays, and the removal is tried again later.
+    /// Removes a pod at the end of its termination. Some pods keep running until their replacement pod has started. If
+    /// such a replacement fits on no node, the old pod stays, and the removal is tried again later.
     mutating func end(_ pod: Int) {
         if replacing.contains(pod), !isDead(placement.nodeOfPod[pod]), bestNode(for: pod) == nil {
             schedule(.gone(pod: pod), after: Self.schedulingRetrySeconds)

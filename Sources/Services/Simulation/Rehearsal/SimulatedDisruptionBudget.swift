@@ -12,8 +12,8 @@ struct SimulatedDisruptionBudget: Sendable {
     private var budget: DisruptionBudget
     private var maxUnavailable: Int
     private var unavailable = 0
-    /// The node whose pods are currently unavailable, and how many of the PDB's pods that node had. Used only for a PDB
-    /// that allows evictions on one node at a time (`isNodewise`).
+    /// The node that is being drained, and the number of the PDB's pods that were on this node. Used only if the PDB
+    /// allows evictions on one node at a time (`isNodewise`).
     private var drainingNode: (node: Int, pods: Int)?
 
     init(_ budget: DisruptionBudget, pods: Int) {
@@ -25,8 +25,8 @@ struct SimulatedDisruptionBudget: Sendable {
         (self.budget, self.pods, maxUnavailable) = (budget, pods, allowed)
     }
 
-    /// The maximum number of the PDB's pods that may be unavailable at once. A PDB with `isNodewise` limits the nodes,
-    /// not the pods, so the value is then the number of all its pods.
+    /// The maximum number of the PDB's pods that may be unavailable at once. Some PDBs allow evictions on one node at a
+    /// time (`isNodewise`), and do not limit the number of pods. For such a PDB, the value is its total number of pods.
     var effectiveMaxUnavailable: Int { isNodewise ? pods : max(0, maxUnavailable) }
 
     func allowsEviction(from node: Int) -> Bool {

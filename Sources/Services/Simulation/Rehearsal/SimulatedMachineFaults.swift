@@ -2,7 +2,7 @@ import ClusterModel
 
 /// The node failures of a simulated cluster.
 struct SimulatedMachineFaults: Sendable {
-    /// For each node whose machine is down: the time at which the cluster removes its pods.
+    /// The nodes whose machine is down, by node index. Each value is the time when the cluster removes the node's pods.
     fileprivate(set) var dead: [Int: Instant] = [:]
     /// The indices of the nodes that were deleted from the cluster. The simulation also treats the machines of these
     /// nodes as down.

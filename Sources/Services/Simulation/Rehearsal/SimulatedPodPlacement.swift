@@ -17,8 +17,7 @@ struct SimulatedPodPlacement: Sendable {
     /// requests of its pods reduce the points. Evenkeel's `PreferNoSchedule` taint lowers the score too.
     fileprivate var baseScore: [Double]
     fileprivate var steeredNodes: Set<Int> = []
-    /// The number of each workload's pods on each node, without evicted pods. Indexed by workload, then by node. The
-    /// property `inZone` has the same numbers per zone.
+    /// The number of each workload's pods on each node, without evicted pods. Indexed by workload, then by node.
     fileprivate var count: [[Int]]
     fileprivate var inZone: [[Int]]
 

@@ -58,10 +58,10 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
     ///   - drainAhead: how many additional nodes may be drained in advance, while other nodes are in maintenance. Nil
     ///     for none.
     ///   - expected: the durations that the run expects for its nodes.
-    ///   - lastWave: the wave after which the run ends. Nil for the whole plan.
+    ///   - lastWave: the last wave to execute. Nil for the whole plan.
     ///   - proofs: the cached results of wave validations, from other simulated runs of the same plan and cluster.
-    /// - Returns: the cluster after the run, how the run ended, and the run's journal. The end is nil if the run would
-    ///   wait forever.
+    /// - Returns: the cluster after the run, the run's outcome (`end`), and the run's journal. `end` is nil if the run
+    ///   would wait forever.
     package static func simulate(
         _ plan: Plan,
         pace: NextWaveStartPolicy,

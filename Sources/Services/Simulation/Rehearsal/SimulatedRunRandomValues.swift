@@ -11,8 +11,8 @@ package struct SimulatedRunRandomValues: Sendable {
 
     /// The duration of the playbook. Indexed by node.
     package var maintenance: [Double]
-    /// How long the playbook took in an earlier run on the same cluster. The simulation makes this earlier run up.
-    /// Indexed by node.
+    /// How long the playbook took on each node in an imaginary earlier run. The simulation generates these durations
+    /// randomly. Indexed by node.
     package var previousMaintenance: [Double]
     /// The time from an eviction until the pod is gone. Indexed by pod, then by the number of its earlier evictions.
     package var grace: [[Double]]
@@ -29,18 +29,19 @@ package struct SimulatedRunRandomValues: Sendable {
     package var deletions: [Int: Double] = [:]
     /// The interval in which the API server is unreachable.
     package var apiOutage: ClosedRange<Double>?
-    /// The interval from the kill of Evenkeel until the run is resumed.
+    /// The interval in which no Evenkeel process runs. It begins when the process is killed, and ends when the run is
+    /// resumed.
     package var killedInterval: ClosedRange<Double>?
     /// True if the update is bad, so that no node is Ready after its maintenance.
     package var isUpdateBad = false
 
-    /// The number of random termination and start times that are drawn for each pod, one for each eviction. If a pod is
-    /// evicted more often, the last of these times is reused.
+    /// The number of random termination times and start times that are generated for each pod. Each eviction of the pod
+    /// uses the next pair of times. After this many evictions, the last pair is reused.
     package static let samplesPerPod = 8
     package static let tieBreakerRows = 61
 
-    /// The times of simulated events are rounded to a multiple of this many seconds. More events then happen at the
-    /// same time, so the run computes its next actions less often and the simulation is faster. Nil keeps exact times.
+    /// If set, the times of simulated events are rounded to a multiple of this many seconds. More events then happen at
+    /// the same time. The run handles them together, so the simulation is faster. Nil keeps exact times.
     package var timeResolution: Double?
 
     package init(

@@ -32,10 +32,11 @@ extension SimulatedCluster {
         case deleted(node: Int)
         /// The cluster stops waiting for a failed node, and removes the node's pods.
         case abandoned(node: Int)
-        /// Only used when another tool is simulated for comparison with Evenkeel: that tool has finished the
-        /// maintenance of a node.
+        /// Another maintenance tool has finished a node. Used only when that tool is simulated for comparison with
+        /// Evenkeel.
         case maintenanceDone(node: Int)
-        /// Only used when another tool is simulated for comparison with Evenkeel: that tool retries a refused eviction.
+        /// Another maintenance tool retries a refused eviction. Used only when that tool is simulated for comparison
+        /// with Evenkeel.
         case evictionRetry(pod: Int)
     }
 

@@ -31,7 +31,8 @@ package struct SimulationHTMLRenderer {
         page = HTMLPageFormatter(language, zone: TimeZone(secondsFromGMT: -start) ?? .gmt)
     }
 
-    /// Returns the number of the run that took longest. An unfinished run is worse than any finished one.
+    /// Returns the number that identifies the slowest simulated run. A run that did not finish counts as slower than
+    /// any finished run.
     private static func worst(of runs: [SimulatedRun]) -> Int {
         runs.max { left, right in
             (left.duration ?? .infinity, left.totalDowntime, -left.number) < (

@@ -20,10 +20,10 @@ package struct SimulationInput: Sendable {
     private(set) var budget: [Int?] = []
     /// The PDBs, in the same order as in `cluster`.
     private(set) var budgets: [SimulatedDisruptionBudget] = []
-    /// For each pod: the index of the entry in `masks` that says on which nodes the pod may run.
+    /// For each pod: an index into the array `masks`. That entry of `masks` says on which nodes the pod may run.
     private(set) var rules: [Int] = []
-    /// For each distinct set of node constraints, such as a node selector and tolerations: whether each node satisfies
-    /// the set. Capacity and other pods are ignored.
+    /// One row for each distinct combination of pod constraints, such as a node selector and tolerations. The row says
+    /// for each node whether the node satisfies these constraints. Capacity and other pods are ignored.
     private(set) var masks: [[Bool]] = []
     private(set) var neighbours = PodsAffectingSchedulingIndex()
     /// The number of pods of each workload. Indexed by workload.
@@ -134,7 +134,7 @@ package struct SimulationInput: Sendable {
     }
 }
 
-/// The constraints on the nodes on which a pod may run, ignoring capacity and other pods.
+/// The constraints that limit where a pod may run, such as its node selector. Capacity and other pods are ignored.
 private struct PodPlacementConstraints: Hashable {
     private var requirements: SchedulingRequirements
     /// The only node on which the pod may run, if it is bound to one.

@@ -58,8 +58,8 @@ package enum SimulatedFault: String, CaseIterable, Sendable {
     case deletedNode = "deleted-node"
     case deadNode = "dead-node"
 
-    /// The unit of this fault's rate, such as "nodes" or "runs". For example, a rate of 1 with the unit "nodes" means 1
-    /// % of the nodes.
+    /// What this fault's rate is a percentage of, such as "nodes" or "runs". For example, a rate of 1 with "nodes"
+    /// means that the fault hits 1 % of the nodes.
     package var rateUnit: String {
         switch self {
         case .slowNode, .failingStep, .lostNode: "nodes"
@@ -121,8 +121,8 @@ extension FaultProbabilities {
     }
 }
 
-/// A source of random numbers in which each number depends only on the seed and a key, such as "maintenance time of
-/// node 3". Earlier draws have no effect. So when different plans are simulated, the same random events happen in each.
+/// A source of random numbers. Each number depends only on the seed and a key, such as "maintenance time of node 3".
+/// The order of the calls does not matter. So the simulations of different plans get the same random events.
 struct KeyedRandomGenerator {
     let seed: UInt64
 
@@ -141,7 +141,7 @@ struct KeyedRandomGenerator {
         return Double(value >> 11) / Double(1 << 53)
     }
 
-    /// The finalizer of MurmurHash3 (Appleby).
+    /// Mixes the bits of the value, with the final step of Austin Appleby's MurmurHash3.
     private static func mix(_ value: UInt64) -> UInt64 {
         var value = (value ^ (value >> 33)) &* 0xFF51_AFD7_ED55_8CCD
         value = (value ^ (value >> 33)) &* 0xC4CE_B9FE_1A85_EC53

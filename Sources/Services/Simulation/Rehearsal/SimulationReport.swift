@@ -41,11 +41,10 @@ package struct SimulationReport: Sendable, Encodable {
     /// The fraction of simulated runs that finish all nodes. If there is a maintenance window, only runs that finish
     /// within the window count.
     package var fits: Double
-    /// The median duration of the simulated runs that finished, in seconds. The next property, `p90`, is the 90th
-    /// percentile.
+    /// The median duration of the simulated runs that finished, in seconds.
     package var median: Double?
     package var p90: Double?
-    /// The fraction of simulated runs that stop and wait for the user. `reason` is the most common reason.
+    /// The fraction of simulated runs that stop and wait for the user. The property `reason` has the most common cause.
     package var halted: Double
     package var reason: String?
     /// The number of nodes that are done within the maintenance window in at least 95 % of the simulated runs.
@@ -107,9 +106,9 @@ package struct SimulationReport: Sendable, Encodable {
         workloads = Self.workloads(runs)
         (self.fittingPrefix, self.badUpdate) = (fittingPrefix, badUpdate)
         self.nodeFailures = nodeFailures.map(NodeFailureSummary.init)
-        // Suggest a change only if its results are better than those of the current plan. A change may be simulated
-        // with fewer runs, for example only with runs 1 to 50. So it must be better in two comparisons: with all runs
-        // of the current plan, and with its runs 1 to 50.
+        // Suggest a change only if its results are better than those of the current plan. A change may have fewer
+        // simulated runs, for example 50 instead of 200. So compare the change twice: with all 200 runs of the current
+        // plan, and with only the first 50. The change must be better in both comparisons.
         let present = [runs, Array(runs.prefix(remedies.first?.runs.count ?? 0))].map {
             SuggestedChange("", $0, window)
         }
@@ -175,8 +174,8 @@ extension SimulationReport.SuggestedChange {
         )
     }
 
-    /// True if more simulated runs finish with this change than with `other`. If equally many finish, true if the 90th
-    /// percentile of the run duration is shorter.
+    /// True if this change to the plan is better than `other`. The change with more finished simulated runs is better.
+    /// In a tie, the shorter run duration (90th percentile) is better.
     fileprivate func isBetter(than other: Self) -> Bool {
         (finishRate, -(p90 ?? .infinity)) > (other.finishRate, -(other.p90 ?? .infinity))
     }

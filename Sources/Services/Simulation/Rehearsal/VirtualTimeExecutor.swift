@@ -72,7 +72,7 @@ package final class VirtualTimeExecutor: TaskExecutor, WallClock {
     ///
     /// - Parameters:
     ///   - end: the time at which `body` is cancelled.
-    ///   - pass: called whenever the virtual time advances, before any task wakes.
+    ///   - onAdvance: called whenever the virtual time advances, before any task wakes.
     ///   - stop: called before `body` is cancelled.
     package func run<Value: Sendable>(
         _ body: @escaping @Sendable () async throws -> Value,

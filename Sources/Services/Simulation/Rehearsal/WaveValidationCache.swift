@@ -15,12 +15,13 @@ package final class WaveValidationCache: Sendable {
 
     private let verdicts = Mutex<[Key: WaveValidationResult]>([:])
     private let earlyStarts = Mutex<[Key: [EarlyStart]]>([:])
-    /// True if validation results depend on the current time. That is the case with waivers (findings that the user has
-    /// accepted) or hold annotations (`evenkeel.io/hold`), because they can expire.
+    /// True if the result of a wave validation depends on the current time. This happens if the validation uses
+    /// something that can expire. Waivers (findings that the user has accepted) and hold annotations
+    /// (`evenkeel.io/hold`) can expire.
     private let dependsOnTime: Bool
     private let decorator: ValidatorDecorator
 
-    /// Wraps or replaces the production wave validator.
+    /// A function that wraps or replaces the wave validator of a real run.
     package typealias ValidatorDecorator = @Sendable (any WaveValidator) -> any WaveValidator
 
     init(_ plan: Plan, on cluster: Cluster, by decorator: @escaping ValidatorDecorator) {

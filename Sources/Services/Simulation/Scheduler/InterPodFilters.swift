@@ -30,8 +30,8 @@ package struct InterPodFilters {
     /// Prepares the filters for one pod from the pods that are already scheduled.
     ///
     /// - Parameters:
-    ///   - neighbours: All other scheduled pods. It is enough to pass the pods that an inter-pod rule, such as
-    ///     anti-affinity, connects with this pod in either direction (`Pod.hasRule(about:namespaces:)`).
+    ///   - neighbours: All other scheduled pods. Unrelated pods may be left out. Two pods are related if a rule of one
+    ///     pod, such as anti-affinity, involves the other (`Pod.hasRule(about:namespaces:)`).
     ///   - nodes: All nodes, including cordoned ones.
     ///   - namespaces: The labels of each namespace, by name.
     package init(
@@ -67,8 +67,8 @@ package struct InterPodFilters {
         for key in pod.podAffinity.map(\.topologyKey) {
             affinityDomains[key] = Set(wanted.compactMap { $0.node.labels[key] })
         }
-        // If no other pod matches the affinity terms, but the pod itself does, it may start anywhere. Otherwise the
-        // first pod of such a group could never start.
+        // A pod may match its own affinity terms, for example if all replicas must run in one zone. If no other pod
+        // matches yet, allow this pod on any node. Without this exception, the first replica could never start.
         if affinityDomains.values.allSatisfy({ $0 == [] }), isWanted(pod) {
             affinityDomains = affinityDomains.mapValues { _ in nil }
         }

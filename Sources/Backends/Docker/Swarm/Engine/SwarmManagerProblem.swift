@@ -1,8 +1,8 @@
 extension DockerResponse {
-    /// The problem of the Swarm manager that sent this error response, such as having no leader. Nil if the request
-    /// itself caused the error, so that every manager would respond in the same way.
+    /// Says what is wrong with the Swarm manager that sent this error response. For example, the manager may know no
+    /// leader. Nil if the request itself caused the error; every manager would then give the same response.
     ///
-    /// The HTTP status codes do not tell these problems apart, so the message text is matched (Docker 20.10 to 29).
+    /// The HTTP status codes do not distinguish these problems, so the message text is matched (Docker 20.10 to 29).
     var managerProblem: SwarmManagerProblem? {
         guard status >= 500 else { return nil }
         let text = message
@@ -20,7 +20,7 @@ extension DockerResponse {
 
 enum SwarmManagerProblem: Hashable, Sendable {
     case notManager
-    /// The manager waits for the unlock key of a swarm with autolock.
+    /// The swarm uses Docker's autolock feature, and the manager has not been unlocked with the key yet.
     case locked
     /// A leader election is in progress, or the managers have no quorum.
     case noLeader

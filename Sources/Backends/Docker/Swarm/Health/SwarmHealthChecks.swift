@@ -11,8 +11,8 @@ struct SwarmHealthChecks {
     ///
     /// - Parameters:
     ///   - nodes: the hosts, from the swarm's snapshot.
-    ///   - isRunActive: true if a run holds the cluster lock now. The temporary changes that a run makes to hosts and
-    ///     services are then not reported as problems.
+    ///   - isRunActive: true if a run holds the cluster lock now. A run makes temporary changes to hosts and services.
+    ///     While the run is active, those changes are not reported as problems.
     init(_ state: SwarmState, nodes: [Node], isRunActive: Bool) {
         self.state = state
         placement = SwarmPlacementRules(nodes, state)

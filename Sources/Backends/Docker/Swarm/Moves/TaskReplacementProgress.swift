@@ -1,8 +1,8 @@
 /// The progress of the new tasks that replace a service's tasks on one host.
 ///
-/// On each service update, Swarm keeps one task per replica, healthy or not, and stops the others (SwarmKit,
-/// `manager/orchestrator/update/updater.go`). While a new task is starting, its replica has two tasks. So an update at
-/// that time could stop the old task, which is the one that serves traffic.
+/// While a new task is starting, its replica has two tasks: the old one and the new one. On each service update, Swarm
+/// keeps only one task per replica, healthy or not (SwarmKit, `manager/orchestrator/update/updater.go`). So an update
+/// at that time could stop the old task, which still serves the traffic.
 struct TaskReplacementProgress {
     private let oldTasks: [SwarmTask]
     private let newTasks: [SwarmTask]
@@ -31,8 +31,8 @@ struct TaskReplacementProgress {
         Set(tasks.compactMap(\.node)).contains { TaskReplacementProgress(tasks, from: $0).isUnsafeToUpdate }
     }
 
-    /// True if any of the tasks is starting on a host other than `host`. It does not matter whether the old task that
-    /// it replaces still exists.
+    /// True if any of the tasks is starting on a host other than `host`. Such a task counts even if its predecessor is
+    /// already gone.
     static func isStarting(_ tasks: [SwarmTask], besides host: String) -> Bool {
         tasks.contains { $0.node != host && isStarting($0) }
     }

@@ -1,9 +1,10 @@
 import Foundation
 
-/// Applies and reverts the temporary changes to a service that move its tasks off a host.
+/// Applies and reverts temporary changes to a service. Evenkeel uses these changes to move the service's tasks off a
+/// host.
 ///
-/// Each change is recorded in a service label, so that it can be found and reverted after a run is killed. Changing a
-/// service label restarts no task. The changes for different hosts are independent of each other.
+/// Each change is recorded in a service label. So Evenkeel can still find and revert the change after a run was killed.
+/// Changing a service label restarts no task. The changes for different hosts are independent of each other.
 enum TemporaryServiceChange {
     /// The prefix of a service label. The label records that the service's tasks must leave a host; the host's ID
     /// follows the prefix. The label's value names the run or the manual drain that set the label.
@@ -19,8 +20,8 @@ enum TemporaryServiceChange {
         spec["Labels"].members.keys.contains { $0.hasPrefix(excludeLabel) || $0.hasPrefix(pinLabel) }
     }
 
-    /// Finds the service labels whose key is the prefix `label` plus a host ID. Returns, for each of these host IDs,
-    /// the run that set the label.
+    /// Finds the service's labels that have the key prefix `label`. The rest of each key is a host ID. Returns a
+    /// dictionary from the host ID to the run that set the label.
     static func hosts(_ label: String, on spec: JSONValue) -> [String: String] {
         spec["Labels"].labels.reduce(into: [:]) { hosts, entry in
             if entry.key.hasPrefix(label) { hosts[String(entry.key.dropFirst(label.count))] = entry.value }

@@ -40,15 +40,15 @@ struct SwarmNode: Hashable, Sendable {
 extension SwarmNode {
     /// The label that names the run which has cordoned the host.
     static let ownerLabel = "evenkeel.cordoned-by"
-    /// The host label that stores when the host may receive tasks from other hosts again. Evenkeel sets it after the
-    /// host's maintenance, because the overlay network first needs time to learn of the host.
+    /// The key of a host label that stores a time. Evenkeel sets the label after the host's maintenance, and moves no
+    /// tasks to the host before that time. The delay lets the overlay network discover the host again.
     static let opensAtLabel = "evenkeel.opens-at"
 
     /// True if the maintenance is over, and the host will soon accept tasks again.
     var isAboutToReopen: Bool { availability != .active && labels[Self.opensAtLabel] != nil }
-    /// True if the host has just become active again after its maintenance. For now, the host is meant only for tasks
-    /// that were pending because no other host could run them. Evenkeel moves running tasks to this host only after the
-    /// time in the label `opensAtLabel`.
+    /// True if the host has just become active again after its maintenance. Pending tasks that no other host could run
+    /// may start on the host at once. Running tasks are moved to the host only later, after the time in the label
+    /// `opensAtLabel`.
     var isJustReopened: Bool { availability == .active && labels[Self.opensAtLabel] != nil }
 }
 

@@ -46,14 +46,13 @@ struct SwarmService: Hashable, Sendable {
             && !TemporaryServiceChange.isApplied(on: spec)
     }
 
-    /// Describes an unfinished service update that Evenkeel did not start, and tells the user how to end it. Nil if
-    /// there is none.
+    /// Describes an unfinished service update that Evenkeel did not start. `words` describes the update, and `fix`
+    /// tells the user how to end it. Nil if there is no such update.
     var blockingUpdate: (words: String, fix: String)? {
         guard hasExternalUpdate else { return nil }
         let isPaused = updateState.hasSuffix("paused")
         // If the unfinished update is itself a rollback, do not suggest `docker service rollback` to the user. Docker
-        // keeps only one earlier version of a service, so a second rollback would return to the version that was rolled
-        // back.
+        // keeps only one earlier version of a service. So a second rollback would only undo the first one.
         let isRollback = updateState.hasPrefix("rollback")
         let end =
             isPaused ? "repair what stopped it, then run `docker service update \(name)`" : "wait until it is over"

@@ -27,8 +27,8 @@ struct SwarmTask: Hashable, Sendable {
 
     /// True if the task's container is running or may still start.
     var isLive: Bool { state <= .running }
-    /// True if Swarm wants the task to stop, even if the task's `state` is still `running`. Only desired states after
-    /// `complete` count, because a job's task has the desired state `complete` from the start.
+    /// True if Swarm wants the task to stop, even if the task's `state` is still `running`. The desired state
+    /// `complete` does not mean "stop": the task of a job has that desired state from the start.
     var isStopping: Bool { desiredState > .complete }
     /// The container's ID. Empty until the task has a container.
     var container: String { json["Status"]["ContainerStatus"]["ContainerID"].text }

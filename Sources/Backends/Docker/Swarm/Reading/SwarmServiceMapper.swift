@@ -56,8 +56,8 @@ struct SwarmServiceMapper {
     /// because volumes with the same name on two hosts hold different data.
     func volumes(on node: String) -> [Volume] {
         guard moveStrategy == .stay else { return [] }
-        // Select the mounts that tie the task to this host. The bind mounts of a Swarm job are not among them: the
-        // job's task restarts on any host that fits.
+        // Select the mounts that tie the task to this host. For a Swarm job, ignore bind mounts, because the job's task
+        // restarts on any suitable host.
         let mounts = service.mounts.filter { service.isReplicated ? $0.mayLeaveDataBehind : $0.isLocalData }
         return mounts.map { mount in
             Volume(
@@ -78,9 +78,10 @@ struct SwarmServiceMapper {
         )
     }
 
-    /// Returns the node affinity of a task. Two kinds of task get an affinity to their current host. The first is the
-    /// task of a global job. The second is the task of a service that must stay on its host (move strategy `stay`). If
-    /// such a service has local data, its volume already ties the task to the host.
+    /// Returns the node affinity of a task. Normally this is the affinity of the task's service. With the move strategy
+    /// `stay`, a task must not leave its host, so the affinity names that host. This applies to global jobs, and to
+    /// replicated services without local data. A task with local data needs no such affinity, because its volume
+    /// already ties it to the host.
     private func affinity(on node: String?) -> [NodeSelectorTerm] {
         guard let node, moveStrategy == .stay else { return affinity }
         if service.mode == .job { return service.runsOnEachHost ? [Self.pinned(node)] : affinity }

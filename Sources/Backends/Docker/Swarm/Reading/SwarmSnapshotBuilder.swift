@@ -76,7 +76,8 @@ struct SwarmSnapshotBuilder {
     private static let maxTasks: Int64 = 10_000
 }
 
-/// Parses Swarm's generic resources, such as GPUs. They are given as a number, or one by one with names.
+/// Parses Swarm's generic resources, such as GPUs. Swarm describes such a resource either by a count, or by one named
+/// entry for each unit.
 enum GenericResourceParser {
     static func read(_ list: JSONValue) -> [String: Int64] {
         list.elements.reduce(into: [:]) { amounts, entry in
@@ -90,7 +91,7 @@ enum GenericResourceParser {
 extension SwarmService {
     /// The maximum number of the service's tasks on one host. 0 for no limit.
     var maxReplicas: Int64 { template["Placement"]["MaxReplicas"].intValue }
-    /// The name of an artificial extended resource, with which Evenkeel models Swarm's limit of tasks per host
-    /// (`maxReplicas`). Each host offers `maxReplicas` units of the resource, and each task requests one unit.
+    /// The name of an artificial extended resource. Evenkeel uses this resource to model Swarm's limit of tasks per
+    /// host (`maxReplicas`). Each host offers `maxReplicas` units of the resource, and each task requests one unit.
     var replicasResource: String { "tasks of \(name)" }
 }

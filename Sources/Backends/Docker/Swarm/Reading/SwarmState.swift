@@ -6,7 +6,8 @@ struct SwarmState: Hashable, Sendable {
     var tasks: [SwarmTask]
     /// The response of `GET /swarm`.
     var swarm: JSONValue = .null
-    /// Whether each image has a health check. Contains only the images that the queried manager has.
+    /// For each image: whether the image defines a health check. An image has an entry only if it is present on the
+    /// Swarm manager that Evenkeel asked.
     var imageChecks: [String: Bool] = [:]
 
     var hosts: SwarmHostNames { SwarmHostNames(nodes) }
@@ -32,7 +33,7 @@ struct SwarmState: Hashable, Sendable {
     }
 
     /// True if the host was uncordoned, but is not fully back in service. Either the host is not active yet, or a
-    /// service still has the temporary placement constraint that Evenkeel added for the host's drain.
+    /// service still has a placement constraint from the host's drain. Evenkeel adds such constraints temporarily.
     func isReturning(_ node: SwarmNode) -> Bool {
         node.isAboutToReopen
             || node.availability == .active

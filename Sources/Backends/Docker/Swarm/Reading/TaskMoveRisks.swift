@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// The reasons why a service's tasks cannot be moved now, each with advice on how the user can solve it.
+/// The reasons why a service's tasks cannot be moved now. Each reason comes with advice for the user.
 struct TaskMoveRisks {
     private(set) var risks: [EvictionRisk] = []
 
@@ -12,9 +12,9 @@ struct TaskMoveRisks {
             )
         }
         guard case .replicated(let replicas) = service.mode else { return }
-        // A service with an unfinished update, not started by Evenkeel, must not move. Moving its tasks would continue
-        // the update. Docker would then replace working tasks with new ones that may never become healthy. The user
-        // cannot accept this risk with a waiver.
+        // Do not move the tasks of a service while an update by a user or another tool is unfinished. Moving the tasks
+        // would continue that update. Docker would then replace working tasks with new ones that may never become
+        // healthy. The user cannot override this rule.
         if let update = service.blockingUpdate {
             let why: LocalizableMessage = "\(update.words), and any change of the service would go on with it"
             risks.append(.immovable(why: why, fix: LocalizableMessage(update.fix)))

@@ -1,7 +1,8 @@
 import ClusterModel
 import Foundation
 
-/// The version of one API server, from its pod spec. `/version` describes only the server that answers.
+/// The version of one API server, read from its pod spec. The endpoint `/version` is not enough: a cluster may have
+/// several API servers, and only one of them answers.
 struct APIServerPod: Hashable, Sendable {
     /// The version in the image tag. Nil if the tag is not a version.
     private var release: Version?
@@ -53,6 +54,7 @@ struct APIServerPod: Hashable, Sendable {
         return emulatedVersionFlag
     }
 
-    /// The version that the server behaves as: the emulated version, or else its release.
+    /// The server's effective version. This is the emulated version if `--emulated-version` is set, and otherwise the
+    /// version in the image tag.
     func effectiveVersion(_ stated: Version?) -> Version? { emulated(stated) ?? release }
 }

@@ -2,9 +2,9 @@ import ClusterModel
 
 /// Determines from `metadata.managedFields` whether Evenkeel or another client has cordoned a node.
 ///
-/// When Evenkeel cordons a node, one request sets `spec.unschedulable` and an annotation that names the run or user. So
-/// one `managedFields` entry has both fields. The annotation alone is not reliable, because `kubectl uncordon` does not
-/// remove it. A later `kubectl cordon` gets a separate `managedFields` entry.
+/// Evenkeel records its cordon in a node annotation. The annotation alone is not reliable, because `kubectl uncordon`
+/// does not remove it. But Evenkeel sets the annotation and `spec.unschedulable` in one request, so one `managedFields`
+/// entry has both fields. After a later `kubectl cordon`, `spec.unschedulable` is in a different entry.
 struct CordonOwnership {
     private var isKnown = false
     private var isOurs = false

@@ -1,7 +1,7 @@
 import Support
 
-/// Parses the lock of kured, the reboot daemon. The lock is an annotation on kured's DaemonSet, which names the nodes
-/// that may reboot now.
+/// Parses the lock of kured, the reboot daemon. The lock is an annotation on kured's DaemonSet. The annotation names
+/// the nodes that may reboot now.
 enum KuredLock {
     static let annotation = "weave.works/kured-node-lock"
 

@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// A Lease in `kube-system`. For leader election, the leader of a component holds the Lease with the component's name.
+/// A Lease in `kube-system`. Components such as the scheduler use a Lease for leader election. That Lease has the
+/// component's name, and the leader holds it.
 struct LeaderLease: Hashable {
     var id: PodID
     /// The node of the Lease holder. Taken from the `holderIdentity`, which has the form `NODE_UUID`.

@@ -19,8 +19,9 @@ extension Node {
             case "metadata":
                 let start = cursor
                 try head.read(&cursor, shared)
-                // Parse `managedFields` only if the node has the annotation with which Evenkeel records its own cordon.
-                // `managedFields` is long, and most nodes do not have that annotation.
+                // Evenkeel records its own cordon in a node annotation. Parse `managedFields` only if the node has that
+                // annotation. This saves time, because `managedFields` is long, and most nodes do not have the
+                // annotation.
                 if head.annotations[Node.cordonOwnerAnnotation] != nil {
                     isExternalCordon = try CordonOwnership(metadata: start).isExternalCordon
                 }
@@ -44,9 +45,9 @@ extension Node {
         let hold = head.annotations[MaintenanceHoldAnnotation.annotation].map {
             MaintenanceHoldAnnotation.parse($0, marker: MaintenanceHoldAnnotation.annotation)
         }
-        // A node can have several signs that another tool or a user is working on it. A certain sign of maintenance by
-        // another tool takes precedence. Next comes the hold annotation (`evenkeel.io/hold`). Last comes an uncertain
-        // sign, for example that an autoscaler may delete the node.
+        // A node can have several signs that another tool or a user is working on it. Keep only the strongest sign. The
+        // strongest is a definite sign of maintenance by another tool. Next comes the annotation `evenkeel.io/hold`.
+        // Last comes an uncertain sign, for example that an autoscaler may delete the node.
         externalMaintenance = sign?.isCertain == true ? sign : hold ?? sign ?? clusterAPIMaintenance(head.annotations)
         if head.isTerminating, externalMaintenance?.isCertain != true {
             externalMaintenance = ExternalMaintenance(
@@ -59,8 +60,9 @@ extension Node {
 
     static let machineAnnotation = "cluster.x-k8s.io/machine"
 
-    /// Assumes that Cluster API has cordoned the node, if Cluster API manages the node and nothing shows who set the
-    /// cordon. Cluster API cordons a node before it replaces the machine, and leaves no other sign.
+    /// Decides whether Cluster API has probably cordoned the node. Cluster API cordons a node before it replaces the
+    /// machine, but does not record that it did so. So on a node that Cluster API manages, a cordon of unknown origin
+    /// is attributed to Cluster API.
     private func clusterAPIMaintenance(_ annotations: Labels) -> ExternalMaintenance? {
         let key = Self.machineAnnotation
         guard unschedulable, cordonOwner == nil, let machine = annotations[key] else { return nil }

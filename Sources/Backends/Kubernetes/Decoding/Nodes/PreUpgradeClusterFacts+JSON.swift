@@ -4,7 +4,8 @@ import Support
 
 /// Collects the facts from Kubernetes objects that matter only for an upgrade.
 extension PreUpgradeClusterFacts {
-    /// The node annotations that identify a distribution: kubeadm's marker, and the command lines of k3s and RKE2.
+    /// The node annotations that show the Kubernetes distribution. One is set by kubeadm. The others contain the
+    /// command lines of k3s and RKE2.
     private static let distributionAnnotations = [
         "kubeadm.alpha.kubernetes.io/cri-socket", "k3s.io/node-args", "rke2.io/node-args",
     ]

@@ -67,7 +67,7 @@ struct UnresolvedAffinityTerm: Hashable {
         }
     }
 
-    /// Completes the affinity term with the namespace and labels of the pod that has the term. Without `namespaces` and
+    /// Completes an affinity term from a pod's spec with that pod's namespace and labels. Without `namespaces` and
     /// `namespaceSelector`, the term applies to the pod's own namespace.
     func term(of pod: PodID, _ labels: Labels) -> PodAffinityTerm {
         var term = term

@@ -2,7 +2,7 @@ import ClusterModel
 
 extension ResourceAmounts {
     /// The upper limit for parsed resource quantities. Kubernetes allows huge quantities such as `100E`, which would
-    /// overflow. This limit is larger than any machine, but small enough to sum over a cluster.
+    /// overflow `Int64`. This limit is more than any node has, but a sum over all nodes does not overflow.
     static let maxAmount: Int64 = 1 << 50
 
     /// Parses a resource list, such as `requests` or `allocatable`.

@@ -42,8 +42,8 @@ enum InTreeVolumes {
         migrations.first { field.is($0.field) }?.driver
     }
 
-    /// Reads a pod's inline volume of an in-tree type, such as `awsElasticBlockStore`. The scheduler counts such a
-    /// volume against the attach limit of the CSI driver that replaces the in-tree plugin.
+    /// Reads a pod's inline volume of an in-tree type, such as `awsElasticBlockStore`. A CSI driver replaces each
+    /// in-tree plugin. The scheduler counts the volume against the attach limit of that driver.
     static func volume(in field: JSONStringSlice, _ cursor: inout JSONCursor) throws -> Volume? {
         guard let plugin = migrations.first(where: { field.is($0.field) }) else { return nil }
         var disk = ""

@@ -2,15 +2,15 @@ import ClusterModel
 import Support
 
 extension ExclusiveInlineVolume {
-    /// The inline volume types whose disk only one pod on a node can use, each with the fields that identify the disk.
-    /// For AWS EBS, this restriction applies even if the disk is mounted read-only.
+    /// The types of inline volumes whose disk cannot be shared by two pods on one node. Each type is listed with the
+    /// fields that identify the disk. An AWS EBS disk cannot be shared even if it is mounted read-only.
     static let kinds = [
         "iscsi": ["iqn"], "rbd": ["pool", "image"], "gcePersistentDisk": ["pdName"],
         "awsElasticBlockStore": ["volumeID"],
     ]
 
-    /// Parses an inline volume whose disk only one pod on a node can use, such as an iSCSI disk. Nil for other volume
-    /// types.
+    /// Parses an inline volume of a type such as iSCSI. Two pods on one node cannot share the disk of such a volume.
+    /// Nil for other volume types.
     ///
     /// - Parameter cursor: a cursor at a pod's volume source. The caller's cursor does not move.
     init?(_ kind: String, _ cursor: JSONCursor) {

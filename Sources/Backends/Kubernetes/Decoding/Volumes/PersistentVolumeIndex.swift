@@ -7,7 +7,7 @@ struct PersistentVolumeIndex: Sendable {
     var classes: [String: StorageClass] = [:]
     /// The topology label keys that CSI drivers use.
     var driverTopologyKeys: Set<String> = []
-    /// The drivers whose storage capacity the scheduler checks.
+    /// The CSI drivers that publish their storage capacity. The scheduler checks this capacity before it places a pod.
     var capacityReportingDrivers: Set<String> = []
     /// The `attachRequired` value of each CSIDriver.
     var attachingDrivers: [String: Bool] = [:]
@@ -16,7 +16,8 @@ struct PersistentVolumeIndex: Sendable {
 
     var all: [Volume] { claims.values.map(volume) }
 
-    /// The node label keys that drivers, volumes and classes use to restrict where data is accessible.
+    /// The keys of the node labels that restrict on which nodes a volume is accessible. The keys come from CSI drivers,
+    /// PersistentVolumes and StorageClasses.
     var nodeKeys: Set<String> {
         let terms = [volumes.values.map(\.nodeAffinity), classes.values.map(\.allowedTopologies)].joined().joined()
         return terms.reduce(into: driverTopologyKeys) { keys, term in
@@ -65,14 +66,14 @@ struct PersistentVolumeIndex: Sendable {
         attachingDrivers[driver] ?? !Self.mountingDrivers.contains(driver)
     }
 
-    /// The CSI drivers for network file systems, which mount a volume without attaching it to the node. This list is
-    /// used if the cluster has no CSIDriver object for a driver.
+    /// The known CSI drivers for network file systems. They mount a volume without attaching it to the node. Normally
+    /// the CSIDriver object says whether a driver attaches volumes. If that object is missing, Evenkeel uses this list.
     static let mountingDrivers: Set<String> = [
         "nfs.csi.k8s.io", "smb.csi.k8s.io", "efs.csi.aws.com", "file.csi.azure.com", "filestore.csi.storage.gke.io",
     ]
 
-    /// The new volume that the replacement pod gets for an ephemeral claim. The volume can be created in any topology
-    /// that the StorageClass allows.
+    /// Describes the new volume that a replacement pod gets for an ephemeral claim. The volume can be created in any
+    /// topology that the StorageClass allows.
     private func replacementVolume(like claim: PersistentVolumeClaim) -> Volume {
         let storageClass = storageClass(of: claim)
         var volume = Volume(

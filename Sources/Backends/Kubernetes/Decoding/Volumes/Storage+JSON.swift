@@ -18,8 +18,8 @@ struct PersistentVolumeClaim: Hashable {
 
     static let boundAnnotation = "pv.kubernetes.io/bind-completed"
 
-    /// The name prefix of the claim in which KubeVirt stores a VM's firmware state. Such a claim does not tie the VM to
-    /// one node, because KubeVirt copies the state when the VM migrates.
+    /// KubeVirt stores a VM's firmware state in a PersistentVolumeClaim with this name prefix. Such a claim does not
+    /// tie the VM to one node, because KubeVirt copies the state when the VM migrates.
     static let firmwareClaimPrefix = "persistent-state-for-"
 
     /// True if several nodes can write to the volume at once. Also true if the access modes are unknown.
@@ -73,7 +73,7 @@ struct PersistentVolume: Hashable {
     var driver: String?
     /// The server of a network volume.
     var host: String?
-    /// The volume type, if some Kubernetes release removes the in-tree plugin for this type. Nil otherwise.
+    /// The volume's in-tree type, if a Kubernetes release removes the support for this type. Nil otherwise.
     var removedType: String?
     var isTerminating = false
     var onlyReplica: Volume.UnreplicatedDataLocation?

@@ -79,9 +79,9 @@ extension PersistentVolumeIndex {
         return [name: claim.size]
     }
 
-    /// Evenkeel models the storage capacity of a StorageClass as a node resource. Returns the name of that resource.
-    /// Nil if the scheduler does not check the capacity: the driver reports no capacity, or the class binds volumes
-    /// immediately.
+    /// Returns the name of a node resource that stands for the storage capacity of a StorageClass. Evenkeel counts this
+    /// capacity like CPU or memory. Nil if the driver reports no capacity, or the class binds volumes immediately. The
+    /// scheduler does not check the capacity in these cases.
     private func capacityResourceName(of storageClass: StorageClass) -> String? {
         guard !pools.isEmpty, storageClass.waitsForPod, let driver = storageClass.driver,
             capacityReportingDrivers.contains(driver)
@@ -151,11 +151,11 @@ private struct EphemeralVolumeUsage {
         sum = byNode.values.reduce(into: 0) { $0.addCapped(by: $1) }
     }
 
-    /// Computes the storage capacity of each node in a group of nodes that share one storage pool (a
-    /// CSIStorageCapacity). The capacity includes the space that ephemeral volumes free when their pods are evicted.
+    /// Computes the storage capacity of each of these nodes. The nodes share one storage pool (a CSIStorageCapacity)
+    /// with `free` bytes. An eviction frees the pod's ephemeral volumes, so their space is added to the capacity.
     ///
-    /// Pods from other pools may move to these nodes too. If their volumes could overfill this pool, each node gets
-    /// only an equal share of the pool's free space.
+    /// Pods that now use other pools may move to these nodes too. If their volumes could overfill this pool, its free
+    /// space is divided equally among the nodes.
     func capacities(of nodes: [String], sharing free: Int64) -> [(key: String, value: Int64)] {
         let own = nodes.reduce(into: Int64(0)) { $0.addCapped(by: byNode[$1] ?? 0) }
         let isAmple = sum - own <= free

@@ -8,9 +8,11 @@ struct WorkloadController: Hashable {
     var template: PodTemplate?
     /// The revisions of a StatefulSet.
     var revisions = StatefulSetRevisions()
-    /// True if Evenkeel may move the pod by a rollout restart instead of an eviction. Three conditions must hold. The
-    /// rollout starts the new pod before it stops the old one. The user has not chosen with an annotation how the pod
-    /// moves. And no GitOps tool manages the controller.
+    /// True if Evenkeel may move this controller's pod by a rollout restart instead of an eviction. All of these
+    /// conditions must be true:
+    /// - The rollout starts the new pod before it stops the old one.
+    /// - No annotation of the user says how to move the pod.
+    /// - No GitOps tool manages the controller.
     private var mayStartFirst = false
     /// The reason why an eviction would not move a pod: the pod would get no replacement, or the replacement would
     /// return to the same node.
@@ -76,10 +78,10 @@ struct WorkloadController: Hashable {
         "argocd.argoproj.io/instance", "kustomize.toolkit.fluxcd.io/name", "helm.toolkit.fluxcd.io/name",
     ]
 
-    /// Returns the workload, and sets whether its replacement pod starts before the old pod stops.
+    /// Returns the workload, and decides whether its replacement pod starts before the old pod stops.
     ///
-    /// - Parameter byDefault: true if every suitable workload starts the replacement pod first, unless an annotation
-    ///   forbids that.
+    /// - Parameter byDefault: true to start the replacement pod first in every workload that allows it. An annotation
+    ///   on the workload overrides this default.
     func workload(startingFirst byDefault: Bool) -> Workload {
         var workload = workload
         if byDefault, mayStartFirst { workload.startsFirst = true }
@@ -97,10 +99,11 @@ struct WorkloadController: Hashable {
     /// without `backoffLimitPerIndex`.
     func failuresLeft(after failures: Int) -> Int? { indexFailureLimit.map { max(0, $0.failures - failures) } }
 
-    /// The workload that this controller is a part of. For a ReplicaSet, that is its Deployment or Argo Rollout.
+    /// The parent workload of this controller. For a ReplicaSet, that is its Deployment or Argo Rollout.
     ///
-    /// Nil for other controllers with an owner, such as a CronJob's Jobs or the StatefulSets of a Kubernetes operator.
-    /// They are workloads of their own, because Evenkeel knows their replica count, but not the count of their owner.
+    /// Nil for other controllers, even if they have an owner. Examples are a CronJob's Jobs, and the StatefulSets of a
+    /// Kubernetes operator. Evenkeel does not know the replica count of such an owner. So it treats each of these
+    /// controllers as a separate workload.
     var parent: WorkloadID? {
         guard let owner, OwnerReference(kind: workload.id.kind, name: "").replacesAtOnce else { return nil }
         let parentID = WorkloadID(kind: owner.kind, namespace: workload.id.namespace, name: owner.name)

@@ -31,8 +31,8 @@ struct JobFailureRules: Hashable {
         return JobFailureCount(limit: limit, count: failed)
     }
 
-    /// Returns an eviction risk if a single eviction would fail the whole Job, or the pod's completion index. That
-    /// depends on the Job's `podFailurePolicy`.
+    /// Returns an eviction risk if one eviction would make the whole Job fail. For an indexed Job, also if one eviction
+    /// would make the pod's index fail. The Job's `podFailurePolicy` decides both.
     func evictionRisk(_ template: PodTemplate?) -> EvictionRisk? {
         if isFinished { return nil }
         let rules = matchingRules(template).compactMap(\.self)
@@ -63,8 +63,8 @@ struct JobFailureRules: Hashable {
         return "its index and the whole Job (maxFailedIndexes \(maxFailedIndexes)) would fail for good"
     }
 
-    /// The risk that an eviction fails the whole Job. The advice to the user is to change the policy of future Jobs,
-    /// because a Job's `podFailurePolicy` is immutable.
+    /// Creates the warning that an eviction would make the whole Job fail. The `podFailurePolicy` of an existing Job is
+    /// immutable. So the warning advises the user to change the policy of future Jobs.
     private static func jobFailureRisk(_ why: LocalizableMessage) -> EvictionRisk {
         .forbidden(
             why: why,
@@ -77,15 +77,15 @@ struct JobFailureRules: Hashable {
         matchingRules(template).contains { $0?.action != .ignore }
     }
 
-    /// The first matching `podFailurePolicy` rule for each exit code that an evicted container can have. An entry is
-    /// nil if no rule matches; the eviction then counts as a failure of the Job's pod.
+    /// An evicted container exits with code 143 or 137. Returns the first matching `podFailurePolicy` rule for each of
+    /// these codes. An entry is nil if no rule matches. The eviction then counts as an ordinary pod failure.
     private func matchingRules(_ template: PodTemplate?) -> [PodFailurePolicyRule?] {
         PodFailurePolicyRule.exitCodes.map { code in policy.first { $0.matches(code, template) } }
     }
 }
 
-/// For an indexed Job: the number of pod failures that one completion index may have. Also holds the risk that an
-/// eviction has once an index has reached that number.
+/// For an indexed Job: the number of pod failures that one completion index may have. When an index has reached that
+/// number, one more eviction makes the index fail. The property `risk` describes this danger.
 struct JobPerIndexFailureLimit: Hashable {
     var failures: Int
     var risk: EvictionRisk

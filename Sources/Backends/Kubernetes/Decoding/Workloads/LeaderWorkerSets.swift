@@ -9,10 +9,11 @@ enum LeaderWorkerSets {
     static let label = "leaderworkerset.sigs.k8s.io/name"
 
     /// Records that the StatefulSets of a LeaderWorkerSet form one application, so that Evenkeel limits their
-    /// disruption together. Applies only if the LeaderWorkerSet has several groups of a leader and its workers.
+    /// disruption together. Applies only if the LeaderWorkerSet has several groups. A group is one leader pod with its
+    /// workers.
     ///
-    /// The names of the worker StatefulSets are computed from the number of groups. They cannot be read from the
-    /// cluster, because a restarting group has no StatefulSet.
+    /// While a group restarts, its worker StatefulSet does not exist in the cluster. So Evenkeel computes the names of
+    /// the worker StatefulSets from the number of groups.
     static func join(in cluster: inout Cluster) {
         for leaders in leaders(in: cluster) {
             guard let groups = cluster.workloads[leaders]?.replicas, groups > 1 else { continue }

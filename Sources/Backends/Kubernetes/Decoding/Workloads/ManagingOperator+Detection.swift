@@ -3,8 +3,8 @@ import ClusterModel
 /// Recognizes from a PDB's selector that a Kubernetes operator manages the PDB. Such a PDB allows no disruption until
 /// the operator has prepared or moved the pods itself.
 ///
-/// The same operator may also create ordinary PDBs, for example for poolers or exporters. These must not match, because
-/// the operator never changes them to allow an eviction. Each selector below comes from the source code of its
+/// The same operator may also create ordinary PDBs, for example for poolers or exporters. The operator never relaxes an
+/// ordinary PDB, so such a PDB must not be recognized here. Each selector below comes from the source code of its
 /// operator.
 extension DisruptionBudget.ManagingOperator {
     init?(of selector: LabelSelector?) {
@@ -67,8 +67,8 @@ extension DisruptionBudget.ManagingOperator {
             return Self(
                 name: name,
                 actionText: "lets another instance take over once the node is cordoned",
-                // Select the pods of the database cluster that have a role label, which are the database instances.
-                // Pods of the connection pooler have the cluster label too, but no role label.
+                // Select the database instances: the pods with both the cluster label and a role label. Pods of the
+                // connection pooler have the cluster label too, but no role label.
                 peers: LabelSelector(matchLabels: ["\(domain)/cluster": cluster], having: role),
                 fix: "give its Cluster a second instance, or set enablePDB to false there"
             )
@@ -76,11 +76,11 @@ extension DisruptionBudget.ManagingOperator {
         return nil
     }
 
-    /// Recognizes the PDBs of Zalando's postgres-operator. Source: `generatePrimaryPodDisruptionBudget` and
-    /// `generateCriticalOpPodDisruptionBudget` in `pkg/cluster/k8sres.go`.
+    /// Recognizes the PDBs that Zalando's postgres-operator relaxes to allow an eviction. Source:
+    /// `generatePrimaryPodDisruptionBudget` and `generateCriticalOpPodDisruptionBudget` in `pkg/cluster/k8sres.go`.
     ///
     /// If the operator's option `pdb_master_label_selector` is off, the PDB for the primary selects all instances. The
-    /// operator never changes that PDB to allow an eviction.
+    /// operator never relaxes that PDB.
     private static func zalando(_ selector: LabelSelector) -> Self? {
         let (name, role) = ("Zalando's postgres-operator", "spilo-role")
         if selector.value(of: "critical-operation") == "true" {
@@ -148,12 +148,13 @@ extension DisruptionBudget.ManagingOperator {
     }
 }
 
-/// Recognizes the pods that Strimzi's Drain Cleaner moves (Kafka brokers and ZooKeeper nodes) by their name suffix.
+/// Recognizes the Kafka and ZooKeeper pods that Strimzi's Drain Cleaner moves. It checks the suffix of their
+/// `strimzi.io/name` label.
 enum StrimziDrainCleaner {
     static let label = "strimzi.io/name"
 
-    /// Returns the name suffix (`-kafka` or `-zookeeper`) by which Strimzi's Drain Cleaner recognizes the pods that it
-    /// moves. Empty for other names.
+    /// Returns the suffix of a `strimzi.io/name` label value, if it is `-kafka` or `-zookeeper`. Otherwise empty.
+    /// Strimzi's Drain Cleaner moves only pods with such a label value.
     static func suffix(of name: String) -> String { ["-kafka", "-zookeeper"].first(where: name.hasSuffix) ?? "" }
 }
 

@@ -14,9 +14,9 @@ enum OperatorManagedWorkloadGroups {
         var role: String
     }
 
-    /// Finds the workloads without a PDB that belong to the same custom resource, and records each such group in
-    /// `cluster`. Where there is no PDB, Evenkeel applies its own disruption limit. That limit then applies to the
-    /// whole group together.
+    /// Groups the workloads that belong to the same custom resource and have no PDB. Records each group in `cluster`.
+    /// Evenkeel applies its own disruption limit to workloads without a PDB. The workloads of a group share one such
+    /// limit.
     static func join(in cluster: inout Cluster) {
         var groups: [GroupKey: Set<WorkloadID>] = [:]
         for row in cluster.templateRanges {

@@ -24,15 +24,15 @@ struct PodFailurePolicyRule: Hashable {
 
     /// True if the rule matches an evicted pod whose containers exit with this code.
     ///
-    /// - Parameter template: the Job's pod template. It shows which containers are init containers, which have already
-    ///   finished at the time of an eviction.
+    /// - Parameter template: the Job's pod template, used to recognize the init containers. They have already finished
+    ///   when the pod is evicted.
     func matches(_ code: Int, _ template: PodTemplate?) -> Bool {
         guard let codes else { return matchesDisruptionTarget }
         if let container = codes.container, template?.isPlainInitContainer(in: container) == true { return false }
         return codes.values.contains(code) != codes.areExcluded
     }
 
-    /// The condition or exit code by which the rule matches an eviction, for messages.
+    /// A text for messages. It names the pod condition or exit code that makes this rule match an eviction.
     var reason: String {
         guard let codes else { return "DisruptionTarget, which every eviction sets" }
         let code = Self.exitCodes.first { codes.values.contains($0) != codes.areExcluded } ?? 0

@@ -1,13 +1,13 @@
 import ClusterModel
 
-/// Finds groups of single-pod workloads that together are the only backends of a Service, such as the members of a
-/// quorum. Evenkeel limits the disruption of such workloads together, as one application.
+/// Finds Services whose backends are several workloads with one pod each. An example is a quorum with one StatefulSet
+/// for each member. Evenkeel treats these workloads as one application, and limits their disruption together.
 struct SinglePodWorkloadGrouper {
     private let cluster: Cluster
     private let services: ServiceIndex
     private let singlePodWorkloads: Set<WorkloadID>
-    /// The indices of the pods to examine. Consecutive pods in the cluster's list often have the same template, and
-    /// only the first of them is included.
+    /// The indices of the pods to examine in `cluster.pods`. Consecutive pods often have the same template. Only the
+    /// first pod of such a sequence is included.
     private let pods: [Int]
 
     /// Finds the single-pod workloads that share a Service, and so form one application. Returns, for each such
@@ -85,8 +85,8 @@ struct SinglePodWorkloadGrouper {
             || behind.allSatisfy { cluster.pods[$0].requests == first.requests }
     }
 
-    /// The pods that count toward the disruption limit that Evenkeel applies to workloads without a PDB. Pods that
-    /// share a single-node volume must move together, so only the first of them is counted.
+    /// Evenkeel applies its own disruption limit to workloads without a PDB. Returns the pods that count toward this
+    /// limit. Pods that share a single-node volume must move together, so only the first of them is counted.
     private func countedPods(among pods: Set<Int>) -> Set<Int> {
         var held: Set<ClaimID> = []
         var counted: Set<Int> = []

@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// All workload controllers and their ownership chains. Resolves each pod's workload and predicts its replacement pod.
+/// An index of all workload controllers and their `ownerReferences`. It finds each pod's workload, and predicts the
+/// pod's replacement.
 struct WorkloadControllerIndex: Sendable {
     var controllers: [WorkloadID: WorkloadController] = [:]
     /// The current and earlier pod templates of StatefulSets, by ControllerRevision.
@@ -71,8 +72,8 @@ struct WorkloadControllerIndex: Sendable {
         if let requests = recommendation.requests { recommended[recommendation.workload] = requests }
     }
 
-    /// True if new pods may differ from current pods of the same template, because of a scheduling gate or a
-    /// VerticalPodAutoscaler.
+    /// True if a replacement pod may differ from the old pod, although both have the same template. The cause is a
+    /// scheduling gate or a VerticalPodAutoscaler.
     var changesReplacements: Bool {
         !recommended.isEmpty || controllers.values.contains { $0.template?.isGated ?? false }
     }
@@ -111,8 +112,8 @@ struct WorkloadControllerIndex: Sendable {
         if next.requests != pod.replacement.requests { pod.replacementSpec = .other(next) }
     }
 
-    /// True if the pod may have been resized in place. A kubelet that supports in-place resize reports each container's
-    /// resources in the pod's status, so such a report is a sign of support.
+    /// True if the pod may have been resized in place. That requires support for in-place resize. Evenkeel assumes
+    /// support if `resizesPods` is true, or if the pod's status reports its containers' resources.
     private func mayBeResized(_ made: SharedContainerSpecs) -> Bool {
         !made.areAsAdmitted && (resizesPods || !made.footprint.reported.isEmpty)
     }
@@ -124,7 +125,7 @@ struct WorkloadControllerIndex: Sendable {
     /// Sets the pod's top-level workload and its eviction risks. For example, a ReplicaSet's pod belongs to the
     /// Deployment.
     ///
-    /// - Parameter origin: the data with which the pod was created.
+    /// - Parameter origin: the pod's spec at the time of its creation.
     func resolveWorkload(_ pod: inout Pod, _ origin: PodSpecAtCreation) {
         if !pod.evictionRisks.isEmpty, !independentPodGroups.isEmpty {
             pod.evictionRisks.removeAll {

@@ -43,8 +43,8 @@ struct WorkloadSpecAndStatus {
             case "minReadySeconds": minReadySeconds = try cursor.integer(in: 0...Int(Int32.max)) ?? 0
             case "template" where Self.podCreatingKinds.contains(kind) && replicas != 0:
                 template = try PodTemplate(json: &cursor, shared)
-            // Read the template's labels if the controller is scaled to zero, except for a ReplicaSet. Each Deployment
-            // keeps ten old, empty ReplicaSets, whose templates are not needed.
+            // If the controller is scaled to zero, read the labels of its pod template. Skip ReplicaSets: each
+            // Deployment keeps ten old, empty ReplicaSets, and their templates are not needed.
             case "template" where replicas == 0 && kind != "ReplicaSet":
                 try cursor.object(at: "metadata") { metadata in
                     try metadata.object(at: "labels") { scaledToZeroLabels = try $0.map() }
@@ -104,7 +104,8 @@ struct WorkloadSpecAndStatus {
 }
 
 extension CountOrPercent {
-    /// True if this `maxUnavailable` allows the only pod to be unavailable. Percentages round down.
+    /// True if this `maxUnavailable` value allows a Deployment with one replica to have no available pod. Percentages
+    /// round down.
     fileprivate var allowsOnlyPodUnavailable: Bool {
         switch self {
         case .count(let count): count > 0

@@ -30,8 +30,7 @@ enum AnnotationAllowlist {
             ]
     )
 
-    /// The annotations for which planning only needs to know that they exist. A snapshot stores them with an empty
-    /// value.
+    /// For these annotations, planning checks only whether they exist. So a snapshot stores them with an empty value.
     private static let presenceOnlyKeys: Set<String> = Set(
         [Pod.mirrorAnnotation, Node.scaleDownAnnotation, PersistentVolumeClaim.boundAnnotation]
             + WorkloadController.syncAnnotations

@@ -11,8 +11,8 @@ extension FieldAllowlist {
         return isIdle ? idleController : controller
     }
 
-    /// The fields that a snapshot keeps for a kind that Evenkeel does not parse. Such an object is kept only to report
-    /// that its manifest uses an old API version.
+    /// The fields that a snapshot keeps if Evenkeel does not parse the object's kind. Evenkeel needs such an object
+    /// only to report an old API version in its manifest.
     static let nameOnly: [String: FieldAllowlist] = ["metadata": .object(["name": .name, "namespace": .name])]
 
     private static let head: [String: FieldAllowlist] = [
@@ -24,7 +24,8 @@ extension FieldAllowlist {
     private static let plainHead = FieldAllowlist.object(head)
     private static let labelledHead = FieldAllowlist.object(head.merging(["labels": .labels]) { $1 })
 
-    /// The snapshot keeps the UIDs of nodes, because a plan uses them to recognize the cluster that it was made for.
+    /// The metadata that a snapshot keeps for a node. It includes the UID: Evenkeel compares node UIDs to check that a
+    /// plan belongs to a cluster.
     private static let nodeHead = FieldAllowlist.object(head.merging(["labels": .labels, "uid": .identity]) { $1 })
 
     private static let podHead = FieldAllowlist.object(
@@ -79,8 +80,8 @@ extension FieldAllowlist {
     private static let byKind: [String: [String: FieldAllowlist]] = [
         "Pod": ["metadata": podHead, "spec": podSpec, "status": podStatus],
         "Node": ["metadata": nodeHead, "spec": nodeSpec, "status": nodeStatus],
-        // The snapshot omits the pod templates of these kinds. DaemonSet pods never move, and a Deployment's pods are
-        // created from the templates of its ReplicaSets.
+        // The snapshot omits the pod templates of DaemonSets and Deployments. DaemonSet pods never move. A Deployment's
+        // pods are created from the templates of its ReplicaSets.
         "DaemonSet": idleController, "Deployment": deployment,
         "PodDisruptionBudget": budget,
         "PersistentVolumeClaim": claim, "PersistentVolume": volume,

@@ -2,12 +2,13 @@
 indirect enum FieldAllowlist: Sendable {
     /// A value that is copied unchanged: a quantity, a version, a time, or a word that Kubernetes defines.
     case plain
-    /// A map of quantities by resource name, such as a container's requests. Anonymization keeps these resource names,
-    /// also where a taint uses one as its key.
+    /// A map of quantities by resource name, such as a container's requests. Anonymization does not change these
+    /// resource names, even when one of them is the key of a taint.
     case amounts
     /// A UID that identifies the cluster. An anonymous snapshot omits it.
     case identity
-    /// A name that users, cloud providers or controllers have chosen. An anonymous snapshot replaces it.
+    /// A name that users, cloud providers or controllers have chosen. An anonymized snapshot replaces the name with an
+    /// alias.
     case name
     /// The key of a label or a taint.
     case key
@@ -19,12 +20,12 @@ indirect enum FieldAllowlist: Sendable {
     case leaseHolder
     /// A CEL expression. Its string literals may contain names.
     case expression
-    /// A command line, of which only the API server's `--etcd-servers` flag is kept.
+    /// A container's command line. The snapshot keeps only the API server's `--etcd-servers` flag.
     case etcdServersFlag
     /// A value that the snapshot keeps only for a container with `imagePullPolicy: Never`.
     case ifNeverPulled(FieldAllowlist)
-    /// An `emptyDir` field, which the snapshot keeps only if the pod stores data in `emptyDir` volumes. Only the volume
-    /// mounts show whether it does, and the snapshot omits them. So the decision is made when the snapshot is taken.
+    /// An `emptyDir` field. The snapshot keeps it only if the pod stores data in `emptyDir` volumes. Evenkeel decides
+    /// that from the volume mounts while it takes the snapshot. The mounts themselves are not saved.
     case emptyDir(FieldAllowlist)
     case labels
     /// Only the annotations that planning reads.
@@ -36,7 +37,7 @@ indirect enum FieldAllowlist: Sendable {
     case attributes(FieldAllowlist)
     /// An object with only these members.
     case object([String: FieldAllowlist])
-    /// A JSON object of which the snapshot keeps the listed members. Members in `knowing` are dropped. Of any other
-    /// member, the snapshot keeps the name, because a member that Evenkeel does not know may affect scheduling.
+    /// A JSON object with three kinds of members. The listed members are kept. The members in `knowing` are dropped.
+    /// All other members are unknown to Evenkeel and may affect scheduling, so their names are kept.
     case strict([String: FieldAllowlist], knowing: JSONFieldNameSet)
 }

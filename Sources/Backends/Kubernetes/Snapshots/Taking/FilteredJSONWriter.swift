@@ -15,10 +15,10 @@ struct FilteredJSONWriter {
 
     init(_ aliases: NameAnonymizer? = nil) { self.aliases = aliases }
 
-    /// Copies an object, and writes its kind first.
+    /// Copies a Kubernetes object, and writes its kind first.
     ///
     /// - Parameters:
-    ///   - writtenAs: the API version of the object's manifest, if it differs from the object's.
+    ///   - writtenAs: the API version in the user's manifest, if the object was read in a different API version.
     ///   - duties: the control plane components that a pod runs; nil if it cannot run any.
     ///   - hostFolder: the `hostPath` folder in which a pod stores data.
     mutating func write(

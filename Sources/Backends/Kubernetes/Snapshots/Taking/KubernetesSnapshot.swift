@@ -9,7 +9,7 @@ package struct KubernetesSnapshot: ExportableClusterSnapshot {
     private let notes: Set<SnapshotWarning>
     private let server: APIServerVersion?
     private let emulated: Version?
-    /// For each node, the images that pods use with `imagePullPolicy: Never` and that the node does not have.
+    /// For each node: the images that are missing on it, among those used with `imagePullPolicy: Never`.
     private var missingImages: [String: [String]]
     /// The version of the API server on each node. Stored separately, because the snapshot omits the image tags of the
     /// API server pods.
@@ -111,7 +111,8 @@ extension KubernetesSnapshot {
 }
 
 extension SnapshotWarning {
-    /// Parses a snapshot's note that one kind of object could not be listed when the snapshot was taken.
+    /// Parses a note in a snapshot file. The note says that Evenkeel could not list one kind of object when it took the
+    /// snapshot.
     init?(notListed fields: [String: String]) {
         guard let kind = fields["kind"] else { return nil }
         switch fields["reason"] {

@@ -3,9 +3,10 @@ import ClusterModel
 /// Replaces user-defined names with aliases. The same name gets the same alias everywhere.
 ///
 /// Names are replaced word by word, because one name often contains another. For example, a static pod's name contains
-/// the node's name. Aliases sort in the same order as the names, because plans break ties by name.
+/// the node's name. Aliases sort in the same order as the names, because the planner orders otherwise equal choices by
+/// name.
 ///
-/// Pass every name once to collect it, then call `assignAliases`.
+/// First pass all names to this object, so that it collects them. Then call `assignAliases`.
 final class NameAnonymizer {
     /// A cache of the alias of each full name.
     private var names: [String: String] = [:]
@@ -19,8 +20,8 @@ final class NameAnonymizer {
     /// or `Lt`.
     func keepNumbers(of key: String) { numberedKeys.insert(key) }
 
-    /// Excludes this extended resource name from anonymization when it is used as a taint key. Admission adds
-    /// tolerations whose key is the resource name, and the taint must still match them.
+    /// Marks an extended resource name, so that it is not anonymized as a taint key. Admission gives a pod that
+    /// requests the resource a toleration with this key. The taint must still match that toleration.
     func keepKey(ofResource name: String) { if name.contains("/") { resources.insert(name) } }
 
     /// Excludes the ordinal in the name of a StatefulSet's pod from anonymization. The ordinal decides the pod's
@@ -101,8 +102,8 @@ extension NameAnonymizer {
     func annotation(_ text: String, of key: String) -> String {
         if key == JobFailureRules.failuresAnnotation { return text }
         if key == KuredLock.annotation { return AnnotationAllowlist.lock(on: KuredLock.nodes(in: text).map(name)) }
-        // The value of a hold annotation (`evenkeel.io/hold`) starts with an expiry time. That time is not a name, so
-        // it is not anonymized.
+        // The value of a hold annotation (`evenkeel.io/hold`, which delays maintenance) starts with an expiry time.
+        // That time is not a name, so it is not anonymized.
         let moment = key == MaintenanceHoldAnnotation.annotation ? String(text.prefix { $0 != " " }) : ""
         return Instant(deadline: moment) == nil ? name(text) : moment + name(String(text.dropFirst(moment.count)))
     }
@@ -132,8 +133,8 @@ extension NameAnonymizer {
 
     /// Reads one string literal of a CEL expression, and returns it anonymized.
     ///
-    /// - Parameter code: the CEL code before the string literal. This code shows whether the literal is a raw string,
-    ///   and whether it is a quantity.
+    /// - Parameter code: the CEL code before the string literal. It shows whether the literal is a raw string, or a
+    ///   quantity as in `quantity("40Gi")`.
     private func stringLiteral(
         _ rest: inout Substring.UnicodeScalarView,
         in quote: Unicode.Scalar,

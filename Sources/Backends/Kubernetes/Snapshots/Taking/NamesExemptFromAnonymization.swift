@@ -16,8 +16,8 @@ enum NamesExemptFromAnonymization {
     ).union(ExternalMaintenance.knownValues).union(PersistentVolumeIndex.mountingDrivers)
 
     /// The words that are never anonymized, in any position of a name. Examples are the words in `kube-system`,
-    /// `kube-apiserver-NODE`, `etcd-NODE`, `openshift-…` and `default/kubernetes`, and words in driver domains and
-    /// annotation values.
+    /// `kube-apiserver-NODE`, `etcd-NODE`, `openshift-…` and `default/kubernetes`. Some words from the domains of
+    /// drivers and from annotation values are included too.
     static let words = WorkloadID.backgroundKeywords.union([
         "apiserver", "csi", "default", "etcd", "false", "kube", "kubernetes", "leader", "master", "openshift",
         "primary", "scheduler", "system", "true",
@@ -67,9 +67,9 @@ enum AnonymousNameGenerator {
         return aliases
     }
 
-    /// The words that anonymization keeps, in sorted order, each with a prefix for aliases. An alias with that prefix
-    /// sorts between this kept word and the next one. For example, a word between `etcd` and `false` gets an alias that
-    /// starts with `eu`.
+    /// The words that anonymization does not replace, in sorted order. Each word has an alias prefix, which sorts
+    /// between this word and the next one. For example, a name between `etcd` and `false` gets an alias that starts
+    /// with `eu`. So the alias sorts like the original name.
     private static let aliasPrefixes: [(word: String, next: String)] = [
         ("", "aa"), ("apiserver", "b"), ("csi", "ct"), ("default", "df"), ("etcd", "eu"), ("false", "g"),
         ("kube", "kubec"), ("kubernetes", "l"), ("leader", "m"), ("master", "n"), ("openshift", "p"), ("primary", "q"),

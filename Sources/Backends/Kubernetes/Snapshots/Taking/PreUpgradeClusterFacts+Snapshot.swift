@@ -1,9 +1,9 @@
 import ClusterModel
 
-/// Stores the data for upgrade checks in a snapshot. The data comes from command lines, images and ConfigMaps, which
-/// the snapshot itself omits.
+/// Stores the data for upgrade checks in a snapshot. This data comes from command lines, images and ConfigMaps. The
+/// snapshot omits these sources, so it needs a separate copy of the data.
 ///
-/// Data that can still be derived from the snapshot's objects is not stored twice.
+/// Data is not copied if it can be derived from the snapshot's objects.
 extension PreUpgradeClusterFacts {
     var json: String {
         let arguments = arguments.map { argument in

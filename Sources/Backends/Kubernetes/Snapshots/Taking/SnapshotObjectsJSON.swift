@@ -17,8 +17,8 @@ struct SnapshotObjectsJSON: Sendable {
     ///
     /// - Parameters:
     ///   - version: the API version of the object's manifest; nil if unknown.
-    ///   - pod: the parsed pod, if the object is a pod. Supplies facts that come from container fields which the
-    ///     snapshot omits.
+    ///   - pod: the parsed pod, if the object is a pod. The snapshot omits most container fields, so facts derived from
+    ///     them are taken from this value.
     mutating func add(
         _ type: KubernetesObjectType,
         writtenAs version: String?,

@@ -32,8 +32,8 @@ struct MachinePreflightFindings: Sendable {
         requiredFiles = required.values.sorted()
     }
 
-    /// Returns one blocking finding that lists all required files missing on the node, and another that lists all
-    /// missing images.
+    /// Returns up to two blocking findings for the node. One lists the required files that are missing, and the other
+    /// lists the missing images.
     private static func missing(
         _ items: [PlaybookPreflightResult.RequiredArtifact],
         on node: String,

@@ -84,9 +84,9 @@ struct PlaybookRequirementCheck {
         purposes.isEmpty || purposes.contains(purpose) || purpose == .replace && purposes.contains(.maintenance)
     }
 
-    /// True if the playbook supports the cluster's Kubernetes distribution. An unknown distribution is assumed to be
-    /// kubeadm, because the Node objects always reveal the other supported distributions. If this assumption is wrong,
-    /// the preflight checks on the nodes detect it later.
+    /// True if the playbook supports the cluster's Kubernetes distribution. Evenkeel recognizes every supported
+    /// distribution except kubeadm from the Node objects. So it assumes that an unrecognized distribution is kubeadm.
+    /// If that is wrong, the preflight checks on the nodes detect it later.
     private func allowsDistribution(_ distributions: [PlaybookRequirements.KubernetesDistributionName]) -> Bool {
         distributions.isEmpty || distributions.contains(distribution ?? .kubeadm)
     }

@@ -43,8 +43,8 @@ extension PreparedRun {
         return obstacles.mapValues { $0.map(\.message).joined(separator: "; ") }
     }
 
-    /// Returns the error for a run that must not start because its preflight checks failed. The message names the first
-    /// cause, because a webhook or a log may receive only this one line.
+    /// Returns the error that stops a run after failed preflight checks. A webhook or a log may receive only this one
+    /// line. So the message names the first cause of the failure.
     private static func preflightFailure(_ obstacles: [String: [Finding]]) -> CommandError {
         let first = obstacles.min { $0.key < $1.key }.map { "\($0.key): \($0.value[0].message)" } ?? ""
         return CommandError(

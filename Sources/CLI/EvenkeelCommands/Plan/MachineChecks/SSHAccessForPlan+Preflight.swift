@@ -11,7 +11,7 @@ extension SSHAccessForPlan {
     /// Runs the playbook's preflight checks on the nodes in parallel.
     ///
     /// - Parameters:
-    ///   - waves: the plan's waves, which show the versions that each node is upgraded through.
+    ///   - waves: the plan's waves. They show which versions each node gets during the upgrade.
     ///   - asksNeeded: if true, first runs the playbook's `needed` script, and skips the checks on a node that needs no
     ///     maintenance.
     ///   - keepsUploads: see ``NodePreflightChecks/keepsUploads``.

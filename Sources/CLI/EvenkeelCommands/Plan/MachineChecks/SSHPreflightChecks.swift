@@ -62,8 +62,8 @@ struct SSHPreflightChecks: Sendable {
         return MachinePreflightFindings(results, of: work.playbook, in: cluster)
     }
 
-    /// Returns the nodes on which to run the preflight checks, as one wave for each version of the upgrade. Includes
-    /// every selected node that may be reachable, even if the preliminary plan `draft` leaves the node out.
+    /// Returns the nodes that need the preflight checks. They are grouped into one wave for each version of the
+    /// upgrade. Every selected node that may be reachable is included, even if the preliminary plan `draft` omits it.
     private static func waves(of draft: Plan, in cluster: Cluster) -> [Wave] {
         let planned = draft.nodes
         let rank = Dictionary(uniqueKeysWithValues: zip(planned, 0...))
@@ -72,8 +72,8 @@ struct SSHPreflightChecks: Sendable {
             ?? [(nil, cluster.nodes.filter(draft.request.includes).map(\.name))]
         return hops.enumerated().map { index, hop in
             // Check every Ready node. Check a NotReady node only if the plan maintains it and returns it to service.
-            // Other NotReady nodes need no check: a finding already blocks them, or they are being replaced because
-            // their machine is dead.
+            // Any other NotReady node needs no check. Either a finding already blocks its maintenance, or its machine
+            // is dead and is being replaced.
             let nodes = hop.1.filter {
                 cluster.node($0)?.ready == true || rank[$0] != nil && draft.request.returnsNodes
             }

@@ -146,7 +146,7 @@ struct ChangeRequestDocument {
 }
 
 extension [String] {
-    /// The wrapped lines joined into one line, with single spaces.
+    /// This multi-line text as one line, with single spaces between the words.
     fileprivate var unwrapped: String {
         joined(separator: " ").split(separator: " ").joined(separator: " ")
     }

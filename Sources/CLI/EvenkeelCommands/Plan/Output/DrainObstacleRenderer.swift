@@ -7,7 +7,8 @@ import Reporting
 struct DrainObstacleRenderer {
     private let causes: [BlockingCause]
     private let terms: OrchestratorWording
-    /// The control-plane nodes that cannot be upgraded, and that therefore block the upgrade of other nodes.
+    /// The control-plane nodes whose upgrade is blocked. Other nodes must be upgraded after them, and so are blocked
+    /// too.
     private let awaited: Set<String>
 
     /// The maximum number of causes to show without `--verbose`.
@@ -40,9 +41,9 @@ struct DrainObstacleRenderer {
         causes = all.sorted { $0.rank.lexicographicallyPrecedes($1.rank) }
     }
 
-    /// Maps each node to the indices of the finding groups that block its maintenance. A node may also be blocked
-    /// because a control-plane node must be upgraded first. Such a node also gets the groups that block the
-    /// control-plane node.
+    /// Maps each node to the indices of the finding groups that block its maintenance. A worker may be blocked only
+    /// because the upgrade of a control-plane node is blocked. That worker is mapped to the control-plane node's groups
+    /// too.
     private static func reasons(in groups: [FindingsWithSameCause]) -> [String: Set<Int>] {
         var own: [String: Set<Int>] = [:]
         for (index, group) in groups.enumerated() {
@@ -58,7 +59,8 @@ struct DrainObstacleRenderer {
         return all
     }
 
-    /// A group of blocking findings, with the nodes that it blocks. `freed` lists the nodes that no other group blocks.
+    /// A group of findings with the same cause, and the nodes that cannot be maintained because of it. The property
+    /// `freed` lists the nodes that are blocked only by this group.
     private struct BlockingCause {
         var group: FindingsWithSameCause
         /// The nodes whose maintenance these findings block. Includes nodes that are blocked indirectly, because they
@@ -67,14 +69,15 @@ struct DrainObstacleRenderer {
         var freed: [String]
         var index: Int
 
-        /// The key by which the causes of blocked nodes are sorted. The cause whose removal unblocks the most nodes
-        /// comes first. The cause "the control plane must be upgraded first" comes last.
+        /// The sort key of this cause in the list of blocking problems. A cause comes earlier if solving it unblocks
+        /// more nodes. The cause "the control plane must be upgraded first" comes last.
         var rank: [Int] {
             [group.first.rule == .controlPlaneFirst ? 1 : 0, -freed.count, -blocked.count, index]
         }
     }
 
-    /// Renders the advice that unblocks the most nodes, and lists those nodes. Empty if no finding blocks the plan.
+    /// Renders the most useful advice: following it unblocks the most nodes. Also lists those nodes. Empty if no
+    /// finding blocks the plan.
     func bestFixLines(_ style: TextLayoutOptions) -> [String] {
         guard let cause = causes.first else { return [] }
         let group = cause.group
@@ -94,9 +97,8 @@ struct DrainObstacleRenderer {
         return fix + TextWrapper.list(nodes, width: style.width, indent: start, maxLines: 1)
     }
 
-    /// Returns the key by which blocking findings are grouped for display. The findings about one PDB form one group,
-    /// to show how many nodes that PDB blocks. Findings about a node itself, or without any node, are grouped by their
-    /// message.
+    /// Returns the key that groups blocking findings for display. All findings about one PDB get the same key, to show
+    /// how many nodes that PDB blocks. A finding about a node itself, or about no node, uses its message as the key.
     private static func subject(of finding: Finding) -> LocalizableMessage {
         if Finding.Rule.machineRules.contains(finding.rule) { return finding.problem }
         if finding.budget != nil || Self.budgetRules.contains(finding.rule) { return "\(finding.name)" }
@@ -112,8 +114,8 @@ struct DrainObstacleRenderer {
         let blocked = causes.reduce(into: Set<String>()) { $0.formUnion($1.group.nodes) }
         let columns = blocked.count > 1 && causes.count > 1 ? "  BLOCKS  FREES NODES" : ""
         let width = style.textWidth - columns.count
-        // Always show all problems that were found on the nodes' machines, even beyond `maxCauses`, so that the user
-        // can solve them all at once.
+        // Normally at most `maxCauses` causes are shown. Problems found on the nodes' machines are always shown, so
+        // that the user can solve them all at once.
         let shown = causes.enumerated().filter { style.isVerbose || $0 < Self.maxCauses || $1.group.isAboutMachines }
             .map(
                 \.element
@@ -165,8 +167,8 @@ struct DrainObstacleRenderer {
         return (names.isEmpty ? [] : list) + FixAdviceRenderer(cause.fix, style).lines(style, indent: indent)
     }
 
-    /// Renders a separate reason for each affected object, because the advice may refer to numbers and names in those
-    /// reasons.
+    /// Renders the detailed message of each affected object in this group of findings. The advice to the user may refer
+    /// to numbers and names in these messages.
     private func reasons(of cause: FindingsWithSameCause, _ style: TextLayoutOptions) -> [String] {
         let groups = cause.byReason
         let shownCount = style.isVerbose ? groups.count : Self.maxReasons
@@ -186,9 +188,9 @@ struct DrainObstacleRenderer {
         return rest.isEmpty ? lines : lines + ["    others (--verbose says why):"] + list(rest, "        ")
     }
 
-    /// Renders an example of the `--waive` option, with which the user accepts a finding. If several findings block
-    /// control-plane nodes, renders one `--waive` option for each finding. If the user accepted only one of them, only
-    /// a part of the control plane would be upgraded.
+    /// Renders an example of the `--waive` option, which accepts a blocking finding. If several findings block
+    /// control-plane nodes, renders one option for each of them. The user must accept them all, or only a part of the
+    /// control plane is upgraded.
     private func waiverHint(_ style: TextLayoutOptions) -> [String] {
         let waivable = causes.flatMap(\.group.findings).filter { $0.rule.isWaivable && $0.subject != nil }
         guard let first = waivable.first else { return [] }

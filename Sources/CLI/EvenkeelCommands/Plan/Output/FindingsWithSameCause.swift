@@ -47,7 +47,7 @@ struct FindingsWithSameCause {
         }
     }
 
-    /// The name of the object that each finding is about. If all findings name the same workload, the pod names are
+    /// The name of the affected object, for each finding. If all findings name the same workload, the pod names are
     /// used instead.
     private var names: [String] {
         let own = findings.map(\.name)
@@ -75,8 +75,8 @@ struct FindingsWithSameCause {
         }
     }
 
-    /// Returns the group's headline. If the group is about one object, this is the finding's own message. For several
-    /// objects, it is the summary line of the findings' rule.
+    /// Returns the headline for this group of findings. For one affected object, the headline is the finding's own
+    /// message. For several objects, it is the general text for this kind of finding.
     func headline(in terms: OrchestratorWording) -> LocalizableMessage {
         let count = subjects.count
         let others = count - 1
@@ -84,13 +84,13 @@ struct FindingsWithSameCause {
         if usesFirstMessage {
             return "\(first.problem); the same is true for \(others, "other node")"
         }
-        // If the headline states a number of pods, count the pods, and not only the objects that the findings name. One
-        // finding may name a whole workload with several pods, because users accept findings by workload name.
+        // Some headlines state a number of pods. One finding may name a whole workload with several pods, because users
+        // accept findings by workload name. So count the pods, and not only the named objects.
         return commonHeadline.text(commonHeadline.countsPods ? max(count, podCount) : count, in: terms)
     }
 
     /// True if the group's headline is simply the message of its first finding. This applies to findings about
-    /// Kubernetes versions, which differ too much to share a general headline.
+    /// Kubernetes versions. They differ too much to share a general headline.
     var usesFirstMessage: Bool {
         first.rule == .versionSkew || first.rule == .versionNote && first.severity == .warning
     }
@@ -115,7 +115,7 @@ struct FindingsWithSameCause {
         subjects.count > 1 && !usesFirstMessage && !FindingHeadline.selfExplanatoryRules.contains(first.rule)
     }
 
-    /// The findings after the first.
+    /// This group without its first finding.
     var others: FindingsWithSameCause { FindingsWithSameCause(findings: Array(findings.dropFirst())) }
 
     /// The advice on how to solve the problem, worded so that it applies to all findings of the group.
@@ -123,11 +123,11 @@ struct FindingsWithSameCause {
 }
 
 extension Finding {
-    /// The name of the object that the finding is about. The user would scale or inspect this object, or name it with
-    /// `--waive` to accept the finding.
+    /// The name of the object that the finding is about. The user needs this name to inspect or scale the object, or to
+    /// accept the finding with `--waive`.
     var name: String {
-        // If `fact` is set, the finding is about a change in a Kubernetes release. Its `subject` may then be the name
-        // of that change, and not of a cluster object. So return the name of the affected node instead.
+        // If the property `fact` is set, the finding is about a change in a Kubernetes release. The property `subject`
+        // may then name that change instead of a cluster object. So return the name of the affected node.
         if fact != nil, let node { return node }
         return subject ?? workload.map { "\($0.namespace)/\($0.name)" } ?? budget.map { "\($0)" } ?? pod.map { "\($0)" }
             ?? node
@@ -150,7 +150,7 @@ extension Finding {
         pod.map { genericMessage.replacing("\($0)", with: "NODE") } ?? genericMessage
     }
 
-    /// True if the user has accepted this finding with a waiver. Without the waiver, the finding would block the
-    /// maintenance of its node.
+    /// True if the user has accepted this finding, with `--waive` or in the settings. Otherwise the finding would block
+    /// the maintenance of its node.
     var isWaived: Bool { severity != .obstacle && subject != nil && rule.isWaivable }
 }

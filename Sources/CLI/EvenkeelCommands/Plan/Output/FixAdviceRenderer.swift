@@ -13,11 +13,11 @@ struct FixAdviceRenderer {
         command = fix.command.flatMap { text.hasSuffix($0) ? $0 : nil }
     }
 
-    /// Returns the advice for a finding, on one line if possible. The line begins with one of `prefixes`: the first one
-    /// that is short enough for the terminal. Longer advice is wrapped, never truncated.
+    /// Returns the advice for a finding, on one line if possible. Tries each of `prefixes` before the advice, and uses
+    /// the first line that fits the terminal. Longer advice is wrapped, never truncated.
     ///
-    /// - Parameter mayOmitWords: true if the advice may be shortened to its shell command, because the command is safe
-    ///   without the explanation.
+    /// - Parameter mayOmitExplanation: true if long advice may be shortened to its shell command. The command must be
+    ///   safe without the explanation.
     func summary(_ prefixes: [String], _ style: TextLayoutOptions, mayOmitExplanation: Bool) -> [String] {
         if let line = prefixes.map({ $0 + fullText }).first(where: { TerminalText.width($0) <= style.width }) {
             return [line]

@@ -23,13 +23,13 @@ struct MachineFindingsRenderer {
 }
 
 extension FindingsWithSameCause {
-    /// True if the findings come from checking that the playbook can run on the nodes' machines. All findings of such a
-    /// group have the same message.
+    /// True if the findings in this group come from checks of the nodes' machines. These checks test whether the
+    /// playbook can run on a machine. All findings of such a group have the same message.
     var isAboutMachines: Bool { Finding.Rule.machineRules.contains(first.rule) }
 
-    /// The label of the findings in the output, such as `machine-check dpkg-interrupted`. It has the name of the
-    /// findings' rule and, for a check on a node's machine, the code of that check. The user needs both parts to accept
-    /// the finding with `--waive`.
+    /// The label of the findings in the output, such as `machine-check dpkg-interrupted`. The first word is the name of
+    /// the findings' rule. A check on a node's machine adds its own code as the second word. The user needs both words
+    /// to accept the finding with `--waive`.
     var tag: String {
         [first.rule.rawValue, isAboutMachines ? first.subject : nil].compactMap(\.self).joined(separator: " ")
     }

@@ -5,9 +5,9 @@ import Planning
 enum NextCommandHint {
     /// Suggests running the plan, which was saved to this file.
     case run(file: String, options: [String])
-    /// Suggests planning again and saving the plan to a file, because this plan was not saved. `arguments` are the
-    /// command-line arguments that created the plan. They are nil if the command read standard input, and so cannot be
-    /// repeated.
+    /// This plan was not saved, so suggests planning again and saving the plan to a file. `arguments` are the
+    /// command-line arguments of the `plan` command. Nil if that command read standard input, because it cannot be
+    /// repeated then.
     case save(arguments: [String]?)
 
     func lines(_ plan: Plan, _ notes: PlanNotes, _ style: TextLayoutOptions) -> [String] {
@@ -68,8 +68,8 @@ enum NextCommandHint {
 }
 
 extension Plan {
-    /// True if the plan needs a playbook but has none, so that it cannot be executed. Every plan that returns its nodes
-    /// to service needs a playbook.
+    /// True if the plan needs a playbook but has none, so that it cannot be executed. A plan needs a playbook if it
+    /// uncordons its nodes again after their maintenance.
     fileprivate var lacksPlaybook: Bool { playbook == nil && request.returnsNodes }
 
     /// The first NotReady node in a plan that replaces or removes nodes. Evenkeel removes the pods of such a node only

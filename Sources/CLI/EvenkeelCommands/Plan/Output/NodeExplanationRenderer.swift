@@ -1,6 +1,6 @@
 import Planning
 
-/// Renders why a node is drained in its wave and not earlier.
+/// Renders the explanation of why the plan does not drain a node in an earlier wave.
 struct NodeExplanationRenderer {
     private let explanation: NodeExplanation
 
@@ -30,8 +30,8 @@ struct NodeExplanationRenderer {
         return ([headline, "Not earlier:"] + grouped(assignment.earlier)).joined(separator: "\n")
     }
 
-    /// Renders why the node is not in each of the earlier waves. Consecutive waves with the same explanation share a
-    /// line.
+    /// Renders, for each earlier wave, why the node cannot be drained in that wave. Consecutive waves with the same
+    /// explanation share a line.
     private func grouped(_ alternatives: [NodeExplanation.EarlierWave]) -> [String] {
         var groups: [(first: Int, last: Int, text: String)] = []
         for alternative in alternatives {

@@ -3,7 +3,7 @@ import Planning
 import Reporting
 
 extension PastRunDurations {
-    /// A sentence that lists the durations on which the plan's time estimate is based.
+    /// A sentence for the user. It lists the durations that Evenkeel has assumed for the plan's time estimate.
     var assumptions: String {
         let steps = estimates()
         let source =

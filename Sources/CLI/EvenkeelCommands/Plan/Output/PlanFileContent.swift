@@ -67,7 +67,7 @@ extension PlanFileContent {
             for (index, wave) in zip(movesLineIndices, plan.waves) {
                 for line in lines[next...index] { text += "\(Substring(line))\n" }
                 if wave.moves.isEmpty { text += "\n" } else { Self.add(wave.moves, to: &text) }
-                // Skip the empty line between the brackets of the empty array.
+                // `JSONEncoder` writes an empty array with an empty line between its brackets. Skip that line.
                 next = index + 2
             }
             text += lines[next...].map { String(Substring($0)) }.joined(separator: "\n")
@@ -111,8 +111,8 @@ struct PlanNotes: Codable {
     /// How much of its error budget each service level objective (SLO) is expected to use during the run. Nil if there
     /// are no objectives.
     var objectives: [ErrorBudgetForecast]?
-    /// The maintenance windows in which the plan's waves would be executed, if the run started right after planning.
-    /// Nil if maintenance is allowed at any time.
+    /// The maintenance windows that the plan's waves would use if the run started right after planning. Nil if
+    /// maintenance is allowed at any time.
     var windows: [PlannedMaintenanceWindow]?
     /// The metadata that the replacement node gets from the old node, such as `label pool=gpu`.
     var inherited: [String]?
@@ -133,7 +133,8 @@ struct PlanNotes: Codable {
     var suggestedPlaybook: String?
     /// The nodes on which the playbook's `needed` script has found nothing to do.
     var upToDate: [String]?
-    /// A hash of the waves as the planner validated them, to detect later edits. See ``Planning/Plan/fingerprint``.
+    /// A hash of the plan's waves, computed when the planner validated them. It reveals later edits of the waves. See
+    /// ``Planning/Plan/fingerprint``.
     private var provenFingerprint: String?
 
     /// Creates empty notes.

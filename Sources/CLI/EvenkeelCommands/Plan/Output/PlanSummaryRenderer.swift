@@ -46,14 +46,14 @@ struct PlanSummaryRenderer {
         return [first] + head.dropFirst() + (statistics.isEmpty ? [] : rest) + (checks ?? [])
     }
 
-    /// True if the snapshot has the pods of only some namespaces. Such a snapshot cannot prove that a node may be
-    /// drained.
+    /// True if the snapshot contains the pods of only some namespaces. A node may then have unknown pods, so Evenkeel
+    /// cannot tell whether its drain is safe.
     private var isSnapshotPartial: Bool {
         plan.findings.contains { $0.rule == .missingKind && $0.subject == Cluster.ObjectKind.pods.rawValue }
     }
 
-    /// True if Evenkeel could not make one of its checks, and the user has not accepted that with `--waive` or in the
-    /// settings.
+    /// True if Evenkeel had to skip one of its checks. False if the user has accepted the skipped check, with `--waive`
+    /// or in the settings.
     private var hasIncompleteChecks: Bool {
         plan.findings.contains {
             $0.rule == .notChecked && $0.severity != .note || $0.rule == .machineUnknown && !$0.isWaived
@@ -99,12 +99,12 @@ struct PlanSummaryRenderer {
             "\(everyNode(isFirst: true)) can be \(actionText).\(plan.totals.evictions > 0 && overridden.isEmpty ? budgetGuarantee : LocalizableMessage())"
     }
 
-    /// The sentence which tells the user that the plan violates no PDB. For Swarm and ECS, which have no PDBs, the
-    /// sentence speaks of each service's limit on unavailable replicas.
+    /// The sentence that tells the user that the plan violates no PDB. Swarm and ECS have no PDBs. For them, the
+    /// sentence says that no service loses more replicas than allowed.
     private var budgetGuarantee: LocalizableMessage {
-        // Find out whether the plan's disruption limits belong to Swarm or ECS services. The name of such a limit
-        // begins with the kind of the service. Compare only that prefix, because parsing each name is too slow for a
-        // big plan.
+        // Find out whether the plan's disruption limits belong to Swarm or ECS services, which have no PDBs. The name
+        // of such a limit begins with the service's kind. Compare only that prefix, because parsing each name is too
+        // slow for a big plan.
         let kinds = [WorkloadID.serviceKind, WorkloadID.globalServiceKind].map { "\($0) " }
         let limited = plan.waves.lazy.flatMap(\.budgets)
         let hasServices =
@@ -146,7 +146,7 @@ struct PlanSummaryRenderer {
             : blocked == 0 ? "Nothing can be planned." : "None of the \(blocked) nodes can be \(actionText) now."
     }
 
-    /// The findings about PDBs that the user has allowed the run to violate, by accepting these findings.
+    /// The findings about blocking PDBs that the user has accepted. The run is allowed to violate these PDBs.
     private var overridden: [Finding] {
         let rules: Set<Finding.Rule> = [
             .impossibleBudget, .exhaustedBudget, .twoBudgets, .unhealthyPods, .uncountedBudget,
@@ -160,7 +160,7 @@ struct PlanSummaryRenderer {
         let largestWaveSize = plan.waves.map(\.nodes.count).max() ?? 1
         let size: LocalizableMessage =
             largestWaveSize > 1 && plan.waves.count > 1 ? " of up to \(largestWaveSize) nodes" : ""
-        // Count the pods that fit on no other node. These pods are down until their node is back.
+        // Count the evicted pods that fit on no other node. They stay Pending until their own node is uncordoned.
         let waiting = plan.waves.lazy.flatMap(\.moves).count { $0.from == $0.to }
         let moving = totals.evictions - waiting
         let moves: LocalizableMessage = moving == 1 ? "1 \(terms.pod) moves" : "\(moving) \(terms.pod)s move"

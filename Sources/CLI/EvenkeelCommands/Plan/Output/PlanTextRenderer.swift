@@ -50,8 +50,8 @@ struct PlanTextRenderer {
         return parts.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
     }
 
-    /// Lists the waivers (the user's acceptances of findings) that this plan uses. A waiver that matches no finding is
-    /// not listed here, because a separate finding already reports it.
+    /// Lists the waivers that this plan uses. With a waiver, the user accepts a finding that would block the plan.
+    /// Unused waivers are not listed here, because the plan reports them as findings.
     private var waivers: [String] {
         let idle = Set(plan.findings.filter { $0.rule == .expiredWaiver }.compactMap(\.subject))
         let texts = plan.policy.waivers.map(\.text).filter { !idle.contains($0) }
@@ -108,9 +108,9 @@ struct PlanTextRenderer {
         return ["Expected effect on your objectives"] + table.split(separator: "\n").map(String.init)
     }
 
-    /// A trial upgrade (`--trial`) upgrades the control plane in a way that can be rolled back. For such a plan, shows
-    /// the commands to roll back or to finish the upgrade. For the plan that finishes the upgrade, warns that no
-    /// rollback is possible.
+    /// The hints for an upgrade with `--trial`, which upgrades the control plane so that a rollback stays possible. If
+    /// this plan starts such an upgrade, the hints show the commands to roll back or finish it. If this plan finishes
+    /// such an upgrade, they warn that a rollback is no longer possible.
     private var trialHints: [String] {
         guard let step = plan.request.trialPhase, !plan.waves.isEmpty else { return [] }
         switch step.kind {
@@ -125,8 +125,9 @@ struct PlanTextRenderer {
         }
     }
 
-    /// The extra lines for `--verbose`. They compare the plan's numbers of waves, rounds of evictions and evictions
-    /// with the theoretical minimum. They also show the durations on which the time estimate is based.
+    /// The extra lines for `--verbose`. They show three numbers of the plan: waves, rounds of evictions, and evictions.
+    /// Each number is shown with its theoretical minimum. The lines also list the durations that the time estimate
+    /// assumes.
     private var boundsAndAssumptions: [String] {
         if !style.isVerbose || plan.waves.isEmpty { return [] }
         let (totals, bounds) = (plan.totals, plan.bounds)

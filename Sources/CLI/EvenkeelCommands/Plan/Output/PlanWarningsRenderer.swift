@@ -8,8 +8,7 @@ struct PlanWarningsRenderer {
     private let waves: [EvictionKey: Int]
     private let terms: OrchestratorWording
 
-    /// Identifies the eviction of a pod from a node. If the node is nil, it stands for the pod's first eviction in the
-    /// plan.
+    /// Identifies the eviction of a pod from a node. A key without a node means the pod's first eviction in the plan.
     private struct EvictionKey: Hashable {
         var pod: PodID
         var node: String?
@@ -20,8 +19,8 @@ struct PlanWarningsRenderer {
     private static let maxDetailedFindings = 2
     /// The maximum number of lines that list the affected objects of a shortened group of findings.
     private static let maxNameLines = 2
-    /// The maximum number of lines that list the workloads which are completely down during their node's maintenance.
-    /// This limit is higher than `maxNameLines`, because users must be able to find their own workload in the list.
+    /// The maximum number of output lines for the list of workloads that have an outage during the run. This limit is
+    /// higher than `maxNameLines`, because users must be able to find their own workload in the list.
     private static let maxOutageLines = 20
     /// The advice that is shown for a group of findings if each affected pod needs a different solution.
     private static let individualFixesHint: LocalizableMessage =
@@ -52,8 +51,8 @@ struct PlanWarningsRenderer {
             }
         }
         let all = FindingsWithSameCause.all(findings) { finding in
-            // Put all pods that stay Pending until their own node is back into one group. The reasons differ, but the
-            // effect on users is the same.
+            // Some pods stay Pending until their own node is uncordoned. Put all findings about such pods into one
+            // group. The reasons differ, but the effect on users is the same.
             let rule = finding.isWaitingForNode ? .pinnedPod : finding.rule
             let subject: LocalizableMessage =
                 finding.outage != nil ? "outage" : finding.leavesData ? "data" : finding.ungroupedMessage
@@ -68,8 +67,8 @@ struct PlanWarningsRenderer {
         waves = Self.departures(of: Set(findings.compactMap(\.pod)), in: planned)
     }
 
-    /// Returns the number of the wave that first evicts each pod from each node. A pod may be evicted more than once in
-    /// a plan.
+    /// Returns the number of the wave that evicts a pod, by pod and node. A plan may evict a pod more than once. For
+    /// each pod and node, the first such wave is returned.
     private static func departures(of pods: Set<PodID>, in planned: [Wave]) -> [EvictionKey: Int] {
         var waves: [EvictionKey: Int] = [:]
         for wave in pods.isEmpty ? [] : planned {
@@ -81,7 +80,7 @@ struct PlanWarningsRenderer {
         return waves
     }
 
-    /// Returns the wave in which the finding's pod leaves the finding's node.
+    /// Returns the number of the wave that evicts the finding's pod from the finding's node.
     private func wave(of finding: Finding) -> Int? {
         guard let pod = finding.pod else { return nil }
         return waves[EvictionKey(pod: pod, node: finding.node)] ?? waves[EvictionKey(pod: pod)]
@@ -179,13 +178,14 @@ struct PlanWarningsRenderer {
 }
 
 extension Finding {
-    /// A part of the key by which findings are grouped. For a finding that cannot share a headline with different
-    /// findings, this is its message. Empty for all other findings.
+    /// Some kinds of findings may only be grouped if their messages are identical. For such a finding, this is its
+    /// message, which becomes part of the grouping key. Empty for all other findings.
     fileprivate var ungroupedMessage: LocalizableMessage {
         [.inconsistentObject, .notChecked].contains(rule) || Rule.machineRules.contains(rule) ? problem : ""
     }
 
-    /// True if the finding is about a pod that fits on no other node and is down until its own node is back.
+    /// True if the finding is about a pod that fits on no other node. That pod stays Pending until its own node is
+    /// uncordoned.
     fileprivate var isWaitingForNode: Bool {
         let rules: Set<Rule> = [
             .noCapacity, .pinnedPod, .podAffinity, .podAntiAffinity, .topologySpread, .volume, .hostPort,

@@ -8,8 +8,8 @@ struct PlaybookListing: Sendable {
 
     /// Creates the listing of a playbook.
     ///
-    /// - Parameter hasFunctions: whether to show the content of the shell function files that the playbook includes. If
-    ///   false, only their names are listed, because the files are long.
+    /// - Parameter hasFunctions: true to show the content of the playbook's included files of shell functions. These
+    ///   files are long, so with false only their names are listed.
     init(_ playbook: EmbeddedPlaybook, hasFunctions: Bool = true) {
         (self.playbook, self.hasFunctions) = (playbook, hasFunctions)
     }

@@ -1,11 +1,11 @@
 import ClusterModel
 
-/// A file or a container image that the plan's playbook needs, and that must be available to the nodes.
+/// A file or a container image that the playbook needs. The user must make it available to the nodes.
 struct RequiredPlaybookArtifact: Codable, Hashable, Comparable, Sendable {
     /// `file` or `image`.
     let kind: String
     let name: String
-    /// The Kubernetes version that this file or image is needed for, in an upgrade.
+    /// In an upgrade: the Kubernetes version that needs this file or image.
     let version: String?
     /// The CPU architecture of the nodes that need this file or image, from their label `kubernetes.io/arch`.
     let architecture: String?

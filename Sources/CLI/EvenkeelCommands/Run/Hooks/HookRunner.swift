@@ -80,8 +80,8 @@ struct HookRunner: Sendable {
     ///   - waves: tracks which waves of the plan have started and ended.
     ///   - authorities: a file with CA certificates that are trusted for webhooks, in addition to the system's.
     ///   - ending: returns the run's result when the run has ended or halted; nil if the result is unknown.
-    ///   - waitForStop: called after the run. It returns when the user no longer wants to wait for the last messages to
-    ///     be delivered.
+    ///   - waitForStop: called after the run, while the last messages are being delivered. It returns when the user
+    ///     asks to stop waiting for that delivery.
     init(
         _ hooks: [HookSettings],
         run: RunMetadata,
@@ -166,8 +166,8 @@ extension HookRunner.Message {
 }
 
 extension RunEvent {
-    /// The event name to which hooks (webhooks or commands) subscribe in the settings to receive this run event. Nil if
-    /// hooks are never notified of the event.
+    /// The name of this run event in the settings of hooks (webhooks or commands). A hook subscribes to the event by
+    /// this name. Nil if hooks are never notified of the event.
     fileprivate var hookEvent: HookSettings.Trigger? {
         switch self {
         case .sessionStarted: .started

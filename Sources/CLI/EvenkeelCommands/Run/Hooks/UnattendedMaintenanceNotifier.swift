@@ -2,10 +2,10 @@ import Config
 import Execution
 import Support
 
-/// Delivers the notifications of unattended maintenance to the hooks from the settings.
+/// Delivers the notifications of unattended maintenance to the hooks (webhooks or commands) from the settings.
 struct UnattendedMaintenanceNotifier: Sendable {
-    /// The hooks (webhooks or commands) from the settings. Each has a key, by which a stored notification refers to the
-    /// hook. The key is a hash, because a webhook's URL is often a secret and must not be stored.
+    /// The hooks (webhooks or commands) from the settings, each with a key. A stored notification names its hook by
+    /// this key. The key is a hash, because a webhook's URL is often a secret and must not be stored.
     private let hooks: [(key: String, settings: HookSettings)]
     private let cluster: String
     private let delivery: HookSender

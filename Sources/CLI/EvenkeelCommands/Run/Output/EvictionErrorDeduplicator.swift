@@ -7,8 +7,7 @@ struct EvictionErrorDeduplicator: Sendable {
 
     init() {}
 
-    /// True if the event reports a refused eviction, and the previous eviction of the same pod was refused for the same
-    /// reason.
+    /// True if the event repeats an earlier eviction refusal: the same pod, and the same reason as last time.
     mutating func repeats(_ event: RunEvent) -> Bool {
         guard case .evictionRefused(_, _, let uid, let reason, _) = event else { return false }
         return last.updateValue(reason, forKey: uid) == reason

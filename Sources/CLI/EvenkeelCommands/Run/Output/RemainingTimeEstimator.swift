@@ -11,8 +11,8 @@ struct RemainingTimeEstimator: Hashable, Sendable {
     ///
     /// - Parameters:
     ///   - estimate: the estimated duration of the whole plan. Nil if there is none.
-    ///   - start: the run's progress when the current process began to execute the run. Nil if no process is executing
-    ///     the run.
+    ///   - start: how far the run had come when the current Evenkeel process started or resumed it. Nil if no process
+    ///     is executing the run.
     init(estimate: EstimatedDurationRange?, start: RunStatus.SessionStart? = nil) {
         (self.estimate, self.start) = (estimate, start)
     }

@@ -4,7 +4,7 @@ import Rollout
 
 /// Remembers what the live table needs from earlier updates: what the run is waiting for, pod counts and cordon times.
 struct RunProgressTracker: Hashable, Sendable {
-    /// A reason for which the whole run waits.
+    /// Describes what the whole run is currently waiting for.
     struct ActiveWait: Hashable, Sendable {
         var reason: String
         var since: Instant
@@ -13,16 +13,16 @@ struct RunProgressTracker: Hashable, Sendable {
     }
 
     private var currentWait: ActiveWait?
-    /// Identifies the thing that the whole run is waiting for. While this value stays the same, the displayed waiting
-    /// time keeps growing, even if the text of the reason changes.
+    /// Identifies what the whole run is waiting for. The displayed waiting time restarts when this value changes. It
+    /// does not restart when only the text of the reason changes.
     private var awaitedObject = ""
-    /// For each node: the highest number of pods that were still to be evicted from it.
+    /// For each node: the highest number of pods that were waiting for eviction at the same time.
     private(set) var maxPodsByNode: [String: Int] = [:]
     /// When each node was cordoned.
     private var cordoned: [String: Instant] = [:]
 
-    /// A waiting run reports its reason every minute. If no report comes for this long, the run is no longer shown as
-    /// waiting.
+    /// While a run waits, it reports the reason every minute. If no report comes for this long, the display no longer
+    /// shows the run as waiting.
     private static let waitExpiry: Duration = .seconds(90)
 
     /// Returns what the whole run is waiting for. Nil if the run has not reported waiting within `waitExpiry`.
@@ -40,8 +40,8 @@ struct RunProgressTracker: Hashable, Sendable {
     }
 
     mutating func record(_ wait: RunWaitReason, _ text: String, at instant: Instant) {
-        // Ignore the reason here if it delays only one node, and not the whole run. The table shows such a reason in
-        // the row of that node.
+        // The run has reported a reason for waiting. Ignore the reason here if it delays only one node. The live table
+        // shows such a reason in the row of that node.
         if wait.isOfOneNode { return }
         let present = wait.key == awaitedObject ? self.wait(at: instant) : nil
         awaitedObject = wait.key

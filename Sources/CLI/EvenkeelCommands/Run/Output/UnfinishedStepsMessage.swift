@@ -1,8 +1,8 @@
 import ClusterModel
 import Execution
 
-/// Lists the playbook steps that must finish before a run can stop. Each step is shown with the command that ends the
-/// step immediately.
+/// When the user stops a run, the playbook steps in progress must finish first. This type lists these steps. For each
+/// step, it shows a command that ends the step immediately.
 enum UnfinishedStepsMessage {
     /// Returns one line for each node on which a playbook step is executing.
     ///

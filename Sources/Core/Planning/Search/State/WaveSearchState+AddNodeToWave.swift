@@ -85,9 +85,9 @@ extension WaveSearchState {
         return repack(with: joining, options, &log)
     }
 
-    /// Discards the target nodes of all pods in the wave, and places the pods again together with the `joining` pods.
-    /// The `joining` pods are those of a node that is being added to the wave. This is tried only for small waves, and
-    /// only a limited number of times.
+    /// Discards the target nodes of all pods in the wave, and places the pods again. A node is being added to the wave,
+    /// and its pods (the parameter `joining`) are placed too. This is tried only for small waves, and only a limited
+    /// number of times.
     private mutating func repack(with joining: [Int], _ options: PlacementOptions, _ log: inout [UndoEntry]) -> Bool {
         if wave.pods.isEmpty || wave.pods.count > 200 || wave.repacks >= 24 { return false }
         wave.repacks += 1

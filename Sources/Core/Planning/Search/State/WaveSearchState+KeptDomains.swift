@@ -1,8 +1,8 @@
 /// Handles a group of pods with affinity to each other. All of the pods move to other nodes, but stay in the same
 /// topology domain, such as a zone.
 ///
-/// If their PDB lets only some of them move at once, one pod always runs in the domain. So the affinity stays satisfied
-/// during the whole wave.
+/// Their PDB may let only some of the pods move at once. At least one pod then runs in the domain at every moment. So
+/// the affinity stays satisfied during the whole wave.
 extension WaveSearchState {
     private struct TopologyDomainKey: Hashable {
         var limit: Int
@@ -30,8 +30,8 @@ extension WaveSearchState {
         return kept.keys.map { ($0.counter, $0.countIndex) }
     }
 
-    /// Whether the pod can be evicted before the pods on its node that satisfy its affinity. That is possible if a
-    /// disruption limit, such as a PDB, does not allow evicting all of those pods at once.
+    /// Whether the pod can be evicted while pods that satisfy its affinity still run on its node. This is possible if
+    /// their disruption limit, such as a PDB, does not allow evicting them all at once.
     func leavesBeforeMatchingPods(_ pod: Int) -> Bool {
         if relaxed.contains(.rounds) || !relations.ruleSet(of: pod).matchesOwnAffinity { return false }
         let kinds = indexed.relations.ruleSetOfPod

@@ -32,8 +32,8 @@ extension WaveSearchState {
         while true {
             var deferred: [Int] = []
             for pod in remaining where !placePod(pod, options, &log) {
-                // The pod could not be placed. If it has pod affinity, or may stay Pending until its own node is back,
-                // try it again after the other pods. For any other pod, fail now.
+                // The pod could not be placed. It gets a second try after the other pods in two cases: it has pod
+                // affinity, or it may stay Pending until its own node is back. For any other pod, fail now.
                 if relations.ruleSet(of: pod).needs.isEmpty, !mayWaitForNode(pod) { return pod }
                 deferred.append(pod)
             }
@@ -113,8 +113,8 @@ extension WaveSearchState {
         if entry.before >= 0 { assign(entry.before, pod: entry.pod) }
     }
 
-    /// The best target node for the pod. Prefers nodes that need no further drain, and among those the node with the
-    /// least capacity left over. If the pod fits on none of those, chooses the node that is drained last.
+    /// The best target node for the pod. Nodes that need no further drain are preferred. Among those nodes, the one
+    /// with the least capacity left over wins. If the pod fits on none of them, chooses the node that is drained last.
     func bestTarget(for pod: Int, _ options: PlacementOptions) -> Int? {
         guard relations.hasNoRules(pod) else { return bestTargetWithRules(for: pod, options) }
         return bestTarget(for: pod, options, nil)
@@ -140,8 +140,11 @@ extension WaveSearchState {
         return drainedLast(candidates(for: pod, in: pendingCapacity, .pending, check), for: pod, options)
     }
 
-    /// The node that was last chosen for a pod with the same requests and node requirements, if `pod` fits there too.
-    /// That node had the least capacity left over, and has even less now. So it is still the best choice.
+    /// Reuses the target node of the previous pod with the same requests and node requirements. Nil if `pod` does not
+    /// fit there.
+    ///
+    /// The search prefers the node with the least capacity left over. That node won last time, and has even less
+    /// capacity now. So it is still the best choice.
     private func cachedTarget(for pod: Int, _ options: PlacementOptions) -> Int? {
         if lastTarget.isEmpty || options.noise > 0 || !relaxed.isEmpty { return nil }
         let node = Int(lastTarget[Int(indexed.equivalenceClass[pod])])
@@ -187,9 +190,9 @@ extension WaveSearchState {
         return found
     }
 
-    /// The candidate nodes for a pod when the search tests whether the pod's node requirements block a drain. If the
-    /// requirements allow only the pod's current node, they are ignored and all schedulable nodes are returned.
-    /// Otherwise returns the nodes that the requirements allow.
+    /// Returns the candidate nodes for a pod, in a test that ignores node requirements such as the node selector. The
+    /// test shows whether the requirements block a drain. If the requirements allow only the pod's current node,
+    /// returns all schedulable nodes. Otherwise returns the nodes that the requirements allow.
     private func relaxedTargets(for pod: Int) -> [Int] {
         let allowed = indexed.nodeFilters.nodes(for: pod)
         let isPinned = allowed.allSatisfy { $0 == nodeOfPod[pod] }

@@ -28,8 +28,9 @@ extension WaveSearchState {
     private func hasCapacityToReturn(_ pod: Int) -> Bool {
         let node = nodeOfPod[pod]
         let waiting = podsOnNode[node].filter { target[$0] == node } + [pod]
-        // Pods that were Pending before the drain may take the room on the node first. Check that only for evicted pods
-        // without a waiver. With a waiver, the user has accepted this risk.
+        // Other pods were already Pending before the drain, and may take the node's free capacity first. An evicted pod
+        // could then not return to the node. Skip this check for pods with a waiver, because the user has accepted the
+        // risk for them.
         let unwaived = waiting.filter { indexed.evictionResult[$0] == .moves }
         let pending = Set(unwaived.flatMap { indexed.pendingPods(aheadOf: $0, on: node) })
         return indexed.fitsWhenEmpty(node, waiting + pending)
@@ -37,8 +38,8 @@ extension WaveSearchState {
 
     /// Whether the disruption limits, such as PDBs, allow pods to stay Pending until their own node is back.
     ///
-    /// While such a pod is Pending, two rules apply. First, the wave must not evict a pod of the same workload or limit
-    /// from another node. Second, the evictions on the pod's own node must stay within the limit.
+    /// While such a pod is Pending, two rules apply. First, on other nodes, the wave must not evict pods with the same
+    /// workload or the same limit. Second, the evictions on the pod's own node must stay within the limit.
     ///
     /// The second rule has two exceptions: the Pending pod is evicted last, or the limit lets all pods of one node be
     /// down together.
@@ -67,9 +68,9 @@ extension WaveSearchState {
         }
     }
 
-    /// Whether all pods can be evicted, although the user has accepted that some stay Pending until their node is back.
-    /// A Pending pod uses up an allowed disruption of its PDB. That can block the eviction of other pods on the same
-    /// node.
+    /// Whether all of the pods can be evicted. The user has accepted that some of them stay Pending until their node is
+    /// back. But a Pending pod uses up an allowed disruption of its PDB. The PDB may then block the eviction of other
+    /// pods on the same node.
     func allowsOtherEvictions(_ pods: [Int]) -> Bool {
         pods.allSatisfy { pod in
             guard target[pod] == nodeOfPod[pod], indexed.evictionResult[pod] == .mayWaitForNode else { return true }
@@ -77,8 +78,8 @@ extension WaveSearchState {
         }
     }
 
-    /// Finds a disruption limit of the pod, such as a PDB, that does not let all its pods on this node be down
-    /// together. Nil if there is none.
+    /// Finds a disruption limit, such as a PDB, that would be exceeded if its pods on this node were all down together.
+    /// Only the limits of `pod` are checked. Nil if there is none.
     func exceededLimit(by pod: Int, among pods: [Int]) -> Int? {
         limits(of: pod).first { limit in
             !ledger.perNodeLimits.contains(limit) && !ledger.limits[limit].toleratesNodeOutage
@@ -87,11 +88,11 @@ extension WaveSearchState {
         }
     }
 
-    /// Whether a pod that stays Pending until its node is back can be treated as the last pod evicted from that node.
-    /// As the last pod, it blocks no other eviction.
+    /// Whether the pod can be treated as the last pod evicted from its node. The pod stays Pending until that node is
+    /// back. If it goes last, it blocks no other eviction.
     ///
-    /// The pod's disruption limit, such as a PDB, must allow one eviction at a time. The other pods under the limit
-    /// must be interchangeable with this pod, and must have other target nodes.
+    /// There are two conditions. The pod's disruption limit, such as a PDB, must allow exactly one eviction at a time.
+    /// The limit's other pods must be interchangeable with this pod, and must move to other nodes.
     func isLastEviction(_ pod: Int, among pods: [Int]) -> Bool {
         guard let limit = limits(of: pod).first, ledger.allowed[limit] == 1, !ledger.perNodeLimits.contains(limit)
         else {
@@ -117,8 +118,8 @@ extension WaveSearchState {
             && cluster.volumes(of: pod).map(\.driver) == cluster.volumes(of: otherPod).map(\.driver)
     }
 
-    /// Tries to find another node for one of the pods that would stay Pending until their own node is back. Returns
-    /// true if the wave passes its checks with that move.
+    /// Tries to find another node for one of the `pods`, so that it need not stay Pending until its own node is back.
+    /// Returns true if the wave passes its checks with that move.
     mutating func placeOneWaitingPod(of pods: [Int]) -> Bool {
         for pod in pods where target[pod] == nodeOfPod[pod] && podsWaitingForNode.contains(pod) {
             unassign(pod)
@@ -178,8 +179,9 @@ extension WaveSearchState {
         return podsLackingOnlyCapacity(among: unschedulable, of: node).isEmpty ? Set(unschedulable) : []
     }
 
-    /// The pods of single-replica workloads that fit on no other node only because capacity is missing. The planner
-    /// does not let them stay Pending until their node is back. The user can avoid that outage by adding capacity.
+    /// Returns the pods of single-replica workloads that cannot move only because the other nodes are too full. The
+    /// user can solve this by adding capacity. So the planner does not let these pods stay Pending until their node is
+    /// back.
     mutating func podsLackingOnlyCapacity(among unschedulable: [Int], of node: Int) -> Set<Int> {
         // Leave out pods with a negative priority. They are placeholders that exist to be preempted, so their downtime
         // does not matter.
@@ -191,9 +193,9 @@ extension WaveSearchState {
 }
 
 extension IndexedCluster {
-    /// Whether the pod may stay Pending until its own node is back. The pod must be recreated, and its node must accept
-    /// it after the maintenance. Also false if the scheduler could meanwhile put the pod on a node where it cannot
-    /// start.
+    /// Whether the pod may stay Pending until its own node is back. There are three conditions. The pod's controller
+    /// must recreate it. Its node must accept it after the maintenance. Meanwhile, the scheduler must not be able to
+    /// put it on a node where it cannot start.
     ///
     /// - Parameter isUncordoned: If true, a cordon that another user or tool has set is ignored.
     func mayWaitForNode(_ pod: Int, for node: Int, isUncordoned: Bool = false) -> Bool {
@@ -203,10 +205,12 @@ extension IndexedCluster {
             && nodeFilters.admits(pod, onReturnOf: cluster.nodes[node], isUncordoned: isUncordoned)
     }
 
-    /// Whether the pod fits on the node after a drain, when only pods such as DaemonSet pods remain there.
+    /// Whether the pod fits on the node after the node is drained. DaemonSet pods and similar pods stay on the node,
+    /// and still use capacity.
     func fitsWhenEmpty(_ node: Int, _ pod: Int) -> Bool { fitsWhenEmpty(node, CollectionOfOne(pod)) }
 
-    /// Whether the pods fit on the node together after a drain, when only pods such as DaemonSet pods remain there.
+    /// Whether the pods fit on the node together after the node is drained. DaemonSet pods and similar pods stay on the
+    /// node, and still use capacity.
     func fitsWhenEmpty(_ node: Int, _ pods: some Collection<Int>) -> Bool {
         resources.indices.allSatisfy { column in
             let wanted = pods.reduce(Int64(0)) { $0 + requests[$1, column] }

@@ -13,7 +13,8 @@ extension WaveSearchState {
         var highestPriority: Int
     }
 
-    /// The maximum number of nodes that are compared to find the node on which the scheduler would preempt pods.
+    /// The scheduler chooses one node for a preemption. To predict that choice, the simulation compares at most this
+    /// many nodes.
     private static let maxPreemptionCandidates = 16
 
     /// Predicts on which node the scheduler would preempt pods to place `pod`, and which pods. Nil if preemption would

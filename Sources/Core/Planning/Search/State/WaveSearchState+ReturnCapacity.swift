@@ -1,10 +1,10 @@
 import ClusterModel
 
-/// Checks the capacity for pods that stay Pending until their own node is back. The scheduler may put any of these pods
-/// on the first node that returns, even pods from other nodes.
+/// Checks the capacity for pods that stay Pending until their own node is back. When the first drained node returns,
+/// the scheduler may put any of these pods on it. Pods from other nodes may then take the room of that node's own pods.
 extension WaveSearchState {
-    /// Whether every pod that stays Pending during the wave finds room in the end, in whichever order the drained nodes
-    /// return.
+    /// Whether every pod that stays Pending during the wave finds room in the end. This must be true for every order in
+    /// which the drained nodes may return.
     func keepsCapacityForReturns(of pods: [Int]) -> Bool {
         // Read these values into local constants. A closure that captures `self` would copy the whole search state for
         // each pod.
@@ -28,9 +28,10 @@ extension IndexedCluster {
             && nodes.allSatisfy { self.pods(among: pods, takenBackBy: $0).count == pods.count }
     }
 
-    /// The pods among `pods` that the node would accept after its maintenance. If the node is schedulable now and has
-    /// no temporary taints, the maintenance changes nothing for scheduling. The precomputed results of the scheduler's
-    /// filters are then reused.
+    /// Returns those of the `pods` that the node would accept after its maintenance.
+    ///
+    /// For speed, reuses the precomputed results of the scheduler's filters where possible. Those results stay valid if
+    /// the node is schedulable now and has no temporary taints.
     fileprivate func pods(among pods: [Int], takenBackBy node: Int) -> [Int] {
         let isAsNow = isSchedulable[node] && !cluster.nodes[node].taints.contains(where: \.reflectsNodeState)
         if isAsNow { return pods.filter { nodeFilters.admits($0, on: node) } }

@@ -4,8 +4,9 @@
 struct UndrainableNodeCache {
     /// For each node: the pod that blocks its drain, because the pod fits on no other node. -1 if no such pod is known.
     fileprivate var pod: [Int]
-    /// For each node that cannot be drained: how many nodes had come back from maintenance (`returned.count`) at its
-    /// last check. Only nodes that came back later can have new room for its blocking pod.
+    /// For each node that cannot be drained: the value of `returned.count` at the node's last check. The list
+    /// `returned` holds the nodes that are back from maintenance. The next check looks for free capacity only on nodes
+    /// that were added to the list since then.
     fileprivate var since: [Int]
     /// The nodes that are back from maintenance, in order. They come back empty, so only these nodes can have gained
     /// free capacity.
@@ -18,8 +19,9 @@ struct UndrainableNodeCache {
 }
 
 extension WaveSearchState {
-    /// Whether the node still cannot be drained. At the last check, one of its pods fitted on no other node. Returns
-    /// true if that pod also fits on none of the nodes that have come back from maintenance since then.
+    /// Whether the node still cannot be drained. At the last check, one of its pods fitted on no other node. Since
+    /// then, only nodes that came back from maintenance can have gained room. Returns true if the pod fits on none of
+    /// those nodes.
     mutating func isStuck(_ node: Int) -> Bool {
         let pod = stuck.pod[node]
         if pod < 0 || !relaxed.isEmpty || mayWaitForNode(pod) { return false }

@@ -23,14 +23,14 @@ extension WaveSearchState {
         updateCapacityIndex(node)
     }
 
-    /// The pods of `node` that fit on no other node. Staying Pending until `node` is back does not count as a solution.
-    /// Pods without a controller are ignored.
+    /// Returns the pods of `node` that fit on no other node. A pod is included even if it could stay Pending until
+    /// `node` is back. Pods without a controller are ignored.
     mutating func unschedulablePods(of node: Int, ignoring rules: PlacementRuleKinds = []) -> [Int] {
         violatedRules(for: node, ignoring: rules).keys.sorted()
     }
 
-    /// The pods of `node` that fit on no other node. Each pod comes with the scheduling rules that it violates on the
-    /// node that comes closest to fitting it.
+    /// Returns the pods of `node` that fit on no other node. For each pod, finds the node that comes closest to
+    /// fitting. The result lists the scheduling rules that the pod violates on that node.
     mutating func violatedRules(for node: Int, ignoring rules: PlacementRuleKinds = []) -> [Int: PlacementRuleKinds] {
         let before = (phase: phase[node], podsWaitingForNode: podsWaitingForNode)
         podsWaitingForNode = []
@@ -78,7 +78,7 @@ extension WaveSearchState {
         return broken
     }
 
-    /// The rules that an unplaced pod violates on the node where it violates the fewest rules.
+    /// Finds the node where an unplaced pod violates the fewest scheduling rules, and returns those rules.
     private func fewestViolations(for pod: Int) -> PlacementRuleKinds {
         let check = InterPodRuleCheck(pod, relations, mayBeFirst: wave.rounds == 1, loose: false, relaxed: relaxed)
         let nodes = indexed.nodeFilters.nodes(for: pod).filter { phase[$0] == .settled || phase[$0] == .pending }
@@ -91,7 +91,7 @@ extension WaveSearchState {
     }
 
     /// Finds a pod that keeps `pod` out of the topology domain of `node`, for example because of anti-affinity. Returns
-    /// that pod and its node. Ignores the pods on the drained node `leaving`.
+    /// the found pod and its node. The parameter `leaving` is the drained node; its pods are ignored.
     func conflictingPod(of pod: Int, near node: Int, leaving: Int) -> (pod: Int, node: Int)? {
         let rules = indexed.relations
         for counter in relations.ruleSet(of: pod).avoids {

@@ -88,7 +88,8 @@ extension WaveSearchState {
     /// example, pod B must return to its own node, and needs pod A on that node. The scheduler places A on the first
     /// node that fits, and B can then never start.
     ///
-    /// - Parameter back: The pod counts for inter-pod rules, with all Pending pods on their own nodes again.
+    /// - Parameter back: The pod counts for inter-pod rules. They assume that all Pending pods have returned to their
+    ///   own nodes.
     private func blocksReturn(of waiting: [Int], _ back: InterPodRuleCounts) -> Bool {
         let seeking = waiting.filter { !relations.ruleSet(of: $0).needs.isEmpty }
         if seeking.isEmpty { return false }
@@ -131,8 +132,8 @@ extension InterPodRuleCounts {
         return true
     }
 
-    /// The scheduling rules that would keep the pods from starting on their own nodes again, after all of them were
-    /// down together. Before the call, the pod counts must already include each pod on its own node.
+    /// Assumes that all of the pods were down together. Returns the scheduling rules that would keep them from starting
+    /// on their own nodes again. Before the call, the pod counts must already include each pod on its own node.
     func rulesAgainstReturn(of pods: [(pod: Int, node: Int)]) -> PlacementRuleKinds {
         var rules: PlacementRuleKinds = []
         if !pods.allSatisfy({ satisfiesSpread($0.pod, on: $0.node) }) { rules.insert(.spread) }

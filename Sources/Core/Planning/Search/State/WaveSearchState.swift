@@ -133,8 +133,8 @@ struct WaveSearchState {
         return rounds
     }
 
-    /// Updates the node's free capacity in the search index. Nodes that still have to be drained have one index, and
-    /// nodes that need no further drain have another.
+    /// Updates the node's free capacity in a `FreeCapacityIndex`. There are two such indexes. One has the nodes that
+    /// still have to be drained, and the other has the nodes that need no further drain.
     mutating func updateCapacityIndex(_ node: Int) {
         guard settledCapacity.isUsed, indexed.isSchedulable[node] else { return }
         switch phase[node] {

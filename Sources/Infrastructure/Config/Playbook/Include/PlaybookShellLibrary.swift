@@ -22,8 +22,8 @@ extension Playbook {
     package func variables(_ environment: ScriptEnvironmentVariables, inputs: [String: String]) -> [String: String] {
         var variables = environment.variables(inputs: inputs)
         for (index, file) in functions.enumerated() {
-            // Start the numbers at 1000, so that all have four digits. The variable names then sort in the order of the
-            // files.
+            // Number the variables for the included files from 1000, so that all numbers have four digits. The variable
+            // names then sort in the order of the files.
             variables["\(PlaybookShellLibrary.variablePrefix)\(1000 + index)"] = file.text
         }
         return variables

@@ -1,6 +1,6 @@
-/// The text of a playbook, followed by the text of each file that it includes. Plans, and signed instructions for
-/// `evenkeel agent`, store this complete text. So a run does not depend on local files, or on the files built into one
-/// Evenkeel version.
+/// The text of a playbook, followed by the text of each file that it includes. A plan stores this complete text, and so
+/// does a signed instruction for `evenkeel agent`. A run therefore needs no local files, and does not depend on the
+/// built-in files of one Evenkeel version.
 package struct PlaybookTextWithIncludes: Hashable, Sendable {
     package struct File: Hashable, Sendable {
         /// The path relative to the playbook's folder.
@@ -11,7 +11,7 @@ package struct PlaybookTextWithIncludes: Hashable, Sendable {
     package var mainText: String
     package var included: [File]
 
-    /// The start of the marker line in front of each included file.
+    /// The beginning of the line that separates each included file from the text before it.
     static let separator = "\n--- # included file: "
 
     package init(_ text: String) {

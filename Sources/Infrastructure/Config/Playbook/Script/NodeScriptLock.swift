@@ -1,8 +1,8 @@
 /// A lock on a node that lets only one Evenkeel script run there at a time, even from different runs.
 ///
-/// A script can outlive its SSH connection and the Evenkeel process, so the lock is a file on the node. It normally
-/// uses `flock`, which the kernel releases when the holder ends. If the node has no `flock` command, the lock is a hard
-/// link to a file. That file has the holder's process ID, start time and boot ID.
+/// A script can outlive its SSH connection and the Evenkeel process, so the lock is a file on the node. The lock
+/// normally uses `flock`; the kernel then releases it when the holding process ends. If the node has no `flock`
+/// command, the lock is a hard link to a file. That file has the holder's process ID, start time and boot ID.
 package struct NodeScriptLock: Hashable, Sendable {
     /// The name of the lock file, without its folder.
     let file: String

@@ -17,13 +17,14 @@ package enum RemoteScriptRenderer {
         case sudoWithPassword(String)
     }
 
-    /// Returns the remote command that executes the shell text from `render`, and the input to send before that text.
+    /// Returns the command that starts a shell on the node, with or without sudo. That shell executes the text from
+    /// `render`. The result also has a `preamble`, which must be sent on standard input before that text.
     ///
-    /// The shell text sets its own variables, so sudo need not preserve the environment.
+    /// The text sets its own variables, so sudo need not preserve the environment.
     ///
-    /// With a sudo password, the input starts with the password line and a marker line. If sudo does not ask for the
-    /// password, the script's shell would read the password as a command. To prevent that, the remote command discards
-    /// all input up to the marker line.
+    /// With a sudo password, the preamble is the password line and a marker line. If sudo does not ask for the
+    /// password, the shell would read the password as a command. To prevent that, the command discards all input up to
+    /// the marker line.
     package static func invocation(_ become: SudoMode) -> (command: String, preamble: String) {
         switch become {
         case .no: ("sh -s", "")
@@ -81,9 +82,9 @@ package enum RemoteScriptRenderer {
     /// this code instead of 1, because sudo also exits with 1 when it refuses a command.
     package static let answerNoExitCode = 81
 
-    /// Shell code for scripts that answer "no" with exit code 1. It changes that code to ``answerNoExitCode``. If the
-    /// script itself exits with ``answerNoExitCode``, the script is reported as failed, so that this is not mistaken
-    /// for "no".
+    /// Shell code for scripts that answer "no" with exit code 1. It changes exit code 1 to ``answerNoExitCode``. A
+    /// script could also exit with ``answerNoExitCode`` itself. That exit code is changed to 2, so that it means a
+    /// failure and not "no".
     private static let mapAnswerExitCode =
         #"set -- sh -c '"$@"; code=$?; case $code in 1) exit \#(answerNoExitCode) ;; \#(answerNoExitCode)) exit 2 ;; esac; exit $code' sh "$@""#
 
@@ -128,9 +129,10 @@ package enum RemoteScriptRenderer {
             + ["} | \(relay); } 3>&1 )", "exit \"${_evenkeel_end:-137}\"", "}"]
     }
 
-    /// Returns shell text, for `sh -s`, that finds the Evenkeel script which is running on the node and holds `lock`.
+    /// Returns shell text for `sh -s` that looks for a running Evenkeel script on the node. A running script holds
+    /// `lock`.
     ///
-    /// The shell text prints the script's process ID, if known, and exits with 0. If no script is running, it exits
+    /// If there is such a script, the shell text prints its process ID, if known, and exits with 0. Otherwise it exits
     /// with ``noScriptExitCode``.
     ///
     /// - Parameter terminate: if true, the script and its child processes get SIGTERM. If the node has the `timeout`
@@ -153,7 +155,8 @@ package enum RemoteScriptRenderer {
     }
 
     /// Shell lines that print the reason if the node rejects the script, for example because another script is running.
-    /// The lines end inside an open `if` statement, in the branch for a script that was not rejected.
+    /// The last line opens an `if` block, which runs only if the script was not rejected. The caller must close that
+    /// block.
     private static let rejectionLines =
         [#"[ -z "$_evenkeel_refusal" ] || { \#(NodeScriptLock.releaseLine); }"#, "case $_evenkeel_refusal in"]
         + ScriptFencingToken.RejectionReason.allCases.map { rejection in

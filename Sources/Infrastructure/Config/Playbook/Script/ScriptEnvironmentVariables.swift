@@ -7,8 +7,9 @@ package struct ScriptEnvironmentVariables: Hashable, Sendable {
     /// The node's target version. Empty if the plan is not an upgrade.
     package var targetVersion: String
     package var runID: String
-    /// For an upgrade that can be rolled back, the phase that this run performs. `trial` upgrades but keeps the
-    /// rollback possible, `back` rolls back, and `confirm` makes the upgrade final. Empty for other plans.
+    /// The phase of a reversible upgrade that this run performs. `trial` upgrades the node but keeps a rollback
+    /// possible. `back` performs the rollback. `confirm` makes the upgrade final. Empty if the plan is not a reversible
+    /// upgrade.
     package var upgradeStep = ""
 
     package init(

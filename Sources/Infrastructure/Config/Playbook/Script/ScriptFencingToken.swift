@@ -11,9 +11,9 @@ package struct ScriptFencingToken: Hashable, Sendable {
     /// Identifies the playbook step and the run to which the script belongs. The ID stays the same when the run is
     /// resumed. Nil for a read-only script.
     package var stepID: String?
-    /// If true, the node does not run the script again if it has already succeeded there, for example before a lost
-    /// connection. The node remembers only its last changing script, so this works only if no other script has changed
-    /// the node since.
+    /// If true, the node skips a script that has already succeeded there, for example just before the connection was
+    /// lost. The node remembers only the last script that changed it. So the skip works only if no other script has
+    /// changed the node since.
     package var skipsIfSucceeded: Bool
     private var isQuery = false
 
@@ -24,8 +24,8 @@ package struct ScriptFencingToken: Hashable, Sendable {
     /// A copy of this token without the step's ID, for scripts that change nothing on the node.
     package var forReadOnlyScript: ScriptFencingToken { ScriptFencingToken(token: token) }
 
-    /// A copy of this token that only asks the node whether the step's script has already succeeded. The node does not
-    /// record a new start of the script.
+    /// A copy of this token for a status query. The query asks the node whether the step's script has already
+    /// succeeded. The node does not record the query as a new start of the script.
     package var forStatusQuery: ScriptFencingToken {
         var query = self
         (query.skipsIfSucceeded, query.isQuery) = (true, true)

@@ -27,9 +27,9 @@ package struct ScriptInterpreter: Hashable, Sendable {
     package var isPOSIXShell: Bool { Self.posixShells.contains(name) }
     package var isShell: Bool { isPOSIXShell || Self.otherShells.contains(name) }
 
-    /// The shell command that runs `script`. If the interpreter is a shell, the script stops at the first error. Any
-    /// other interpreter reads the script from a file descriptor. So no file is written, and the script's standard
-    /// input stays empty.
+    /// Returns the shell command that runs `script`. If the interpreter is a shell, the script stops at the first
+    /// error. Any other interpreter, such as Python, reads the script from file descriptor 3. That way the script needs
+    /// no temporary file, and its standard input stays empty.
     func command(running script: String) -> String {
         let program = words == ["sh"] ? "sh" : words.map(RemoteScriptRenderer.quoted).joined(separator: " ")
         if isShell { return "\(program) -ec \(RemoteScriptRenderer.quoted(script))" }

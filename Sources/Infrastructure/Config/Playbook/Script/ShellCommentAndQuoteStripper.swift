@@ -1,6 +1,7 @@
 /// Removes comments and quoted text from a shell script.
 enum ShellCommentAndQuoteStripper {
-    /// The lines of a script without comments and quoted text. Expansions in double quotes and here-documents stay.
+    /// Returns the lines of a script without comments and quoted text. Expansions such as `$NAME` are kept, even inside
+    /// double quotes and here-documents.
     static func lines(of script: String) -> [String] {
         var scanner = Scanner()
         return script.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map { scanner.code(of: $0) }

@@ -136,8 +136,8 @@ extension FakeAPIStatusError {
     )
     static let expiredList = FakeAPIStatusError(410, "Expired", "The resourceVersion for the provided list is too old.")
 
-    /// The error for a paged list whose continue token has expired. The error carries a fresh token. With that token
-    /// the client can list the remaining objects, but they may be inconsistent with the earlier pages.
+    /// The error for a paged list whose continue token has expired. The error contains a new token, so the client can
+    /// list the remaining objects. These objects may be inconsistent with the earlier pages.
     static func expiredContinue(fresh: String) -> FakeAPIStatusError {
         var statusError = FakeAPIStatusError(
             410,

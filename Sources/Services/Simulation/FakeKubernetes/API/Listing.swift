@@ -44,8 +44,8 @@ extension FakeKubernetes {
         ])
     }
 
-    /// Returns the revision at which the objects are listed. This is the continue token's revision, or the exact
-    /// resourceVersion that the request asks for, or else the latest revision.
+    /// Returns the store revision to list the objects from. A continue token's revision is used first. Without a token,
+    /// the request may ask for an exact resourceVersion. Otherwise the latest revision is used.
     private func listRevision(_ request: FakeAPIRequest, _ token: ContinueToken?) throws(FakeAPIStatusError) -> Int {
         if let token { return token.revision < 0 ? store.revision : token.revision }
         guard let text = request.parameter("resourceVersion"), !text.isEmpty, text != "0" else { return store.revision }

@@ -45,7 +45,8 @@ package enum PatchFormat: String, Sendable {
     }
 }
 
-/// Applies a JSON Merge Patch (RFC 7396): objects are merged, null removes a key, and other values replace.
+/// Applies a JSON Merge Patch (RFC 7396). Objects are merged, null removes a key, and any other value replaces the old
+/// value.
 enum MergePatch {
     static func apply(_ patch: FakeAPIJSONValue, to target: FakeAPIJSONValue?) -> FakeAPIJSONValue {
         guard let members = patch.object?.members else { return patch }

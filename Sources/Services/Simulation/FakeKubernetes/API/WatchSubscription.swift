@@ -7,7 +7,7 @@ package struct WatchSubscription: Sendable {
     let wantsBookmarks: Bool
     /// True if each object is sent as a table with one row.
     let wantsTables: Bool
-    /// True until the existing objects have been sent as ADDED events.
+    /// True if the watch must still send the existing objects as ADDED events.
     var needsInitialState: Bool
     /// True if a bookmark marks the end of the initial events (`sendInitialEvents`).
     let endsInitialState: Bool

@@ -63,8 +63,8 @@ extension FakeKubernetes {
         }
     }
 
-    /// Adds the watch event for one change of an object. If the object now matches the watch's filter and did not
-    /// before, the event is ADDED. If it no longer matches, the event is DELETED.
+    /// Adds the watch event for one change of an object. If the change makes the object match the watch's filter, the
+    /// event is ADDED. If the object no longer matches, the event is DELETED.
     private func report(_ change: FakeStoreChange, _ watch: WatchSubscription, _ poll: inout WatchEventBatch) {
         let matched = change.previous.map { watch.filter.matches(change.key, $0) } ?? false
         let matches = change.verb != .deleted && watch.filter.matches(change.key, change.object)

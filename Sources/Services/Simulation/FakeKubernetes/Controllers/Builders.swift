@@ -9,7 +9,7 @@ package struct FakeAPIObject: Sendable {
     }
 }
 
-/// The pod settings that are common to all functions that build fake workloads, such as Deployments and Jobs.
+/// The pod template of a fake workload, such as a Deployment or a Job.
 package struct FakePodTemplate: Sendable {
     package var cpu: String
     package var memory: String
@@ -70,7 +70,7 @@ package struct FakePodTemplate: Sendable {
 }
 
 extension FakeAPIObject {
-    /// The IP address that all fake nodes share if Evenkeel never connects to them over SSH.
+    /// The IP address of all fake nodes in a cluster where Evenkeel does not use SSH.
     package static let sharedAddress = "127.0.0.1"
 
     /// Builds a Ready node. Its zone and host name become labels.

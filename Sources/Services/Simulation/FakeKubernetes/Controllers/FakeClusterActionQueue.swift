@@ -14,7 +14,7 @@ enum FakeClusterTimedAction: Hashable, Sendable {
     case hostReturns(String, boot: Int)
     case hostHeartbeatExpires(String, boot: Int)
 
-    /// True if this event is queued at most once: scheduling it again has no effect while it is still in the queue.
+    /// True if the queue holds this event at most once. While the event is queued, scheduling it again has no effect.
     var isIdempotent: Bool {
         switch self {
         case .reconcile, .schedulePod, .taintNode: true

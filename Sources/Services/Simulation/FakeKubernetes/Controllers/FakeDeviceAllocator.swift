@@ -61,7 +61,8 @@ struct FakeDeviceAllocator: Sendable {
 
     func obstacle(on node: String) -> String? { allocation(on: node) == nil ? "cannot allocate all claims" : nil }
 
-    /// Returns the allocation results of each claim. Nil if the node lacks a device.
+    /// Returns the devices that each ResourceClaim would get on the node. Nil if the node has too few matching free
+    /// devices.
     func allocation(on node: String) -> [ObjectKey: [FakeAPIJSONValue]]? {
         var free = free[node] ?? []
         var results: [ObjectKey: [FakeAPIJSONValue]] = [:]

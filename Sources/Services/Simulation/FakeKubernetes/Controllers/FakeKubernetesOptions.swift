@@ -26,7 +26,7 @@ package struct FakeKubernetesOptions: Sendable {
     package var historyLimit = 20_000
     /// The API server's version. Below 1.21 it serves `policy/v1beta1` only.
     package var serverVersion = Version(major: 1, minor: 36, patch: 2)
-    /// The older version that the API server emulates.
+    /// If set, the API server behaves like this older Kubernetes version (its emulated version).
     package var emulatedVersion: Version?
     /// How many simulated seconds pass in one real second. Watch timeouts and bookmark intervals are multiplied by this
     /// factor, because clients measure them in real time.
@@ -85,8 +85,8 @@ package struct FakeAPIFaults: Sendable {
     /// How many more requests get the 429 response of an overloaded server. If nil, all requests get it until
     /// `overloadRetryAfter` is cleared.
     package var overloadedRequests: Int?
-    /// Until this time, the server answers 403 to all users, like a server that has just started and has not loaded its
-    /// RBAC roles.
+    /// Until this time, the server answers 403 to all users. This simulates a server that has just started and has not
+    /// loaded its RBAC roles yet.
     package var rolesKnownFrom: Instant?
     /// True if clients are not allowed to create pods.
     package var forbidsPodCreation = false

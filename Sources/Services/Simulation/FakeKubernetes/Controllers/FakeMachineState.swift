@@ -9,7 +9,7 @@ struct FakeMachineState: Sendable {
     var outageCount = 0
     /// True if the network plugin is broken: the node stays Ready, but its new pods stay Pending.
     var hasBrokenNetwork = false
-    /// Pod starts that wait for the network plugin.
+    /// The pod starts that are delayed until the node's network plugin works again.
     var blockedStarts: [FakeClusterTimedAction] = []
     /// Kubelet events that are deferred until the node's machine is up again.
     var deferredEvents: [FakeClusterTimedAction] = []

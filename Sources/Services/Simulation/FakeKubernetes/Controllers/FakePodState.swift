@@ -2,7 +2,7 @@ import ClusterModel
 
 /// The scheduling constraints of a pod. They never change, so they are parsed only once.
 struct FakePodSchedulingConstraints: Sendable {
-    /// The spec as a `Pod` of the cluster model. See ``FakePodState/model`` for the pod's current state.
+    /// The pod's spec, converted to Evenkeel's own `Pod` type. See ``FakePodState/model`` for the pod's current state.
     let pod: Pod
     /// The `tolerationSeconds` of each toleration. Nil means forever.
     private let tolerationSeconds: [Int?]
@@ -89,8 +89,8 @@ struct FakePodState: Sendable {
     var isFinished: Bool { phase == .succeeded || phase == .failed }
     var isActive: Bool { !isFinished && !isTerminating }
 
-    /// The pod as a `Pod` value, with its current labels and termination state. The scheduler matches the affinity and
-    /// topology spread rules of other pods against this value.
+    /// The pod as Evenkeel's own `Pod` type, with its current labels and termination state. The scheduler uses this
+    /// value to check whether the affinity or topology spread rules of another pod select this pod.
     var model: Pod {
         var pod = rules.pod
         (pod.labels, pod.terminating) = (labels, isTerminating)

@@ -5,8 +5,8 @@ struct FakeSchedulerVolumeFilter: Sendable {
     private let store: FakeObjectStore
     /// The scheduler's message if a claim is missing or unbound. The pod then fits on no node.
     private var claimProblem: String?
-    /// The node affinity of each of the pod's volumes that has one. For every volume, a node must match at least one
-    /// `NodeSelectorTerm`.
+    /// The node affinity of each volume of the pod. Volumes without node affinity are left out. For every listed
+    /// volume, a node must match at least one `NodeSelectorTerm`.
     private var nodeAffinities: [[NodeSelectorTerm]] = []
     /// The CSI driver of each volume, by volume name.
     private let drivers: [String: String]

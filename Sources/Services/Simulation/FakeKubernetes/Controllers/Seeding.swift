@@ -60,8 +60,8 @@ extension FakeKubernetes {
         insert(.pod, pod)
     }
 
-    /// Fills in the node's machine ID, system UUID and boot ID. If the node does not use the IP address that fake nodes
-    /// share, its IDs come from `FakeMachineIdentity`.
+    /// Fills in the node's machine ID, system UUID and boot ID, if they are missing. If the node has its own IP
+    /// address, the machine ID and boot ID are derived from that address. Otherwise they are random.
     private mutating func completeIdentity(_ node: inout FakeAPIJSONValue) {
         let drawn = (machineID: random.uuid().filter { $0 != "-" }, systemUUID: random.uuid(), bootID: random.uuid())
         let address = node.internalAddress.flatMap { $0 == FakeAPIObject.sharedAddress ? nil : $0 }

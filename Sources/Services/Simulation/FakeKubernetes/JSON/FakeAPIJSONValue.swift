@@ -57,7 +57,7 @@ extension FakeAPIJSONValue {
         if case .null = self { true } else { false }
     }
 
-    /// The members of an object whose values are strings, in order. Empty for any other value.
+    /// The members of this JSON object that have a string value, in order. Empty if this value is not an object.
     package var stringMembers: [(key: String, value: String)] {
         (object?.members ?? []).compactMap { member in member.value.string.map { (member.key, $0) } }
     }

@@ -34,9 +34,9 @@ struct FakeAPIHTTPTransport: Sendable {
         }
     }
 
-    /// Wraps an accepted connection in async streams. Only the code that serves the connection closes these streams, so
-    /// they are created just before serving. Otherwise a connection that arrives during shutdown, and is never served,
-    /// would leave open streams.
+    /// Wraps an accepted connection in async streams. Call this just before serving the connection, because only the
+    /// serving code closes the streams. A connection that arrives during shutdown is never served. If its streams were
+    /// created earlier, they would stay open.
     private static func open(_ channel: any Channel) async throws -> Connection {
         try await channel.eventLoop.submit {
             try channel.syncOptions?.setOption(.autoRead, value: true)

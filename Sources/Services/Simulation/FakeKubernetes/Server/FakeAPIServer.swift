@@ -158,8 +158,8 @@ extension FakeAPIServer {
     /// Sleeps until the next simulation event or watch deadline, or until something changes.
     private func sleepUntilNextEvent() async {
         let current = now
-        // Compute the sleep time only from watch deadlines in the future. A watch whose deadline has passed was already
-        // woken. That watch wakes this sleeping task as soon as it has a new deadline.
+        // Compute how long to sleep from the future watch deadlines only. A watch with a past deadline was already
+        // woken. When that watch gets a new deadline, it interrupts this sleep.
         let watchesDue = watches.values.compactMap(\.subscription.nextDue).filter { $0 > current }
         let due = watchesDue + [cluster.nextEventTime].compactMap { $0 }
         let wait = due.min().map { max(.milliseconds(1), $0.since(current) / speed) } ?? .seconds(3600)

@@ -1,8 +1,9 @@
 import ClusterModel
 
-/// Warns about Jobs that would exceed their backoff limit through the evictions of all waves together.
+/// Warns about Jobs that would exceed their backoff limit. Each eviction counts as a failure, and the check adds up the
+/// evictions of all waves.
 ///
-/// This blocks no node, because the Job may finish before the last of these evictions.
+/// The warning blocks no node, because the Job may finish before its last planned eviction.
 struct CumulativeJobBackoffLimitCheck: PreflightCheck {
     let context: PreflightContext
     let draft: PlanDraft
@@ -29,8 +30,8 @@ struct CumulativeJobBackoffLimitCheck: PreflightCheck {
             + "needs \(moves.count, "eviction") of its pods"
         let fix = context.backoffLimitFix(for: job, failures, evictions: moves.count)
         if let move = moves.first, moves.allSatisfy({ isWaived(pod: $0.pod) }) {
-            // The user has accepted these evictions with a waiver. Report a blocking finding anyway: it is then turned
-            // into a warning that names the waiver.
+            // The user has accepted these evictions with a waiver. Report a blocking finding anyway. A later step
+            // matches the finding with the waiver, and turns it into a warning that names the waiver.
             let subjects = context.jobWaiverSubjects(of: move.pod)
             let outcome: LocalizableMessage = "\(message): it would end for good"
             return result.add(

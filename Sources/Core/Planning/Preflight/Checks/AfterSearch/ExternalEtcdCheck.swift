@@ -1,7 +1,7 @@
 import ClusterModel
 
-/// Reports that Evenkeel cannot check the quorum of an external etcd. No node has the address of an etcd host. But an
-/// etcd host might still be a node that is drained, known under another address.
+/// Reports that Evenkeel cannot check the quorum of an external etcd. The addresses of the etcd hosts match no node.
+/// But a node may have further addresses, so a drained node might still be an etcd host.
 struct ExternalEtcdCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]

@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Warns once about each workload whose replacement pod may be scheduled to a node on which its images cannot run.
+/// Warns if a replacement pod may be scheduled to a node that cannot run the pod's images. There is one warning for
+/// each workload.
 struct ImageAvailabilityCheck: PreflightCheck {
     let context: PreflightContext
     let drainOrder: [Int]

@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Adds one note about the pods of Jobs that the drains evict or wait for.
+/// Adds one note about the Job pods on the drained nodes. The note says that the drains evict these pods, or wait for
+/// them to finish.
 struct JobRestartCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]

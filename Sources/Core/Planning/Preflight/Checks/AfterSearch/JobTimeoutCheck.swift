@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// With `--jobs wait`, warns about Jobs that would fail or block the drain if they run longer than the drain waits.
+/// With `--jobs wait`, a drain waits a limited time for Jobs to finish. A Job may run longer than that. This check
+/// warns if the Job would then fail, or block the drain.
 struct JobTimeoutCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]

@@ -13,8 +13,9 @@ struct PendingUntilNodeReturnsCheck: PreflightCheck {
         var end = search.end
         let healthy = context.countHealthyPods()
         let members = context.replicatedMembers(among: singlePods(waitingIn: waves))
-        // Collect the pods that already have a warning because they fit on no other node. Ignore other findings, such
-        // as `single-replica`, because they do not say that the pod stays Pending.
+        // Collect the pods that already have a warning because they fit on no other node. These pods need no second
+        // warning. Other findings, such as `single-replica`, are not enough: they do not say that the pod stays
+        // Pending.
         var reportedPods = Set(
             earlierFindings.filter { $0.severity == .warning && ActiveWaivers.placementRules.contains($0.rule) }
                 .compactMap(\.pod)
@@ -31,9 +32,9 @@ struct PendingUntilNodeReturnsCheck: PreflightCheck {
                 }
                 reportWaived(waived, on: node, down, except: reportedPods, into: &result)
                 reportedPods.formUnion(waived.map(\.id))
-                // Select the pods that need a warning. If the orchestrator never moves pods to other nodes, it is
-                // normal that a pod is down until its node is back. In that case, warn only if the whole workload is
-                // down.
+                // Select the pods that need a warning. Some orchestrators, unlike Kubernetes, never move pods to other
+                // nodes. With such an orchestrator, every pod is down until its node is back. So warn only if the whole
+                // workload is down.
                 let unwaived = pods.filter { pod in
                     context.indexed.evictionResult[pod] == .moves
                         && (wording.movesPods || context.indexed.pod(pod).workload.map(down.contains) ?? true)
@@ -79,8 +80,9 @@ struct PendingUntilNodeReturnsCheck: PreflightCheck {
         return pods
     }
 
-    /// Returns the workloads of replicated systems that are completely down without `pods`. A system is down if `pods`
-    /// contains all healthy pods under its disruption limit, such as a PDB.
+    /// Returns the workloads of each replicated system, such as a database, that is completely down while `pods` are
+    /// Pending. The members of such a system share one disruption limit, such as a PDB. The system is down if `pods`
+    /// contains all healthy pods under that limit.
     private func systemsDown(without pods: [Int]) -> Set<WorkloadID> {
         var podsByLimit: [Int: [Int]] = [:]
         for pod in pods where context.indexed.pod(pod).isHealthy {
@@ -90,8 +92,8 @@ struct PendingUntilNodeReturnsCheck: PreflightCheck {
         return Set(emptied.values.joined().compactMap { context.indexed.pod($0).workload })
     }
 
-    /// Reports the pods that stay Pending until their own node is back, because the user has accepted that with a
-    /// waiver. A pod in `reportedPods` gets no second finding. Its outage is added to the existing finding.
+    /// Reports the pods that stay Pending until their own node is back, with the user's acceptance (a waiver). The pods
+    /// in `reportedPods` already have a finding. For them, the outage is added to the existing finding.
     private func reportWaived(
         _ pods: [Pod],
         on node: Int,
@@ -132,8 +134,8 @@ struct PendingUntilNodeReturnsCheck: PreflightCheck {
         let unschedulable = Set(end.unschedulablePods(of: node))
         let reasons = UnschedulableDiagnosis(context, node, pods.filter(unschedulable.contains), in: &end)
         return pods.map { pod in
-            // A pod may fit on another node when it is placed alone, and still stay Pending in the plan. If the pod has
-            // topology spread constraints, report those as the cause.
+            // Find out whether topology spread is the reason why the pod stays Pending. Assume so if the pod has
+            // topology spread constraints, and would fit on another node when placed alone.
             let waitsForSpread = !unschedulable.contains(pod) && !end.relations.ruleSet(of: pod).spreads.isEmpty
             let reason =
                 (waitsForSpread ? reasons.reasons(of: pod, .topologySpread).first : nil)

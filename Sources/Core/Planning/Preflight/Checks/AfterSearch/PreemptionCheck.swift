@@ -1,7 +1,7 @@
 import ClusterModel
 
-/// Warns that the scheduler may preempt pods of lower priority to place an evicted pod. The plan instead expects that
-/// evicted pod to stay Pending until its own node is back.
+/// Warns that an evicted pod may preempt pods of lower priority. The plan does not expect this: it assumes that the
+/// evicted pod stays Pending until its own node is back.
 struct PreemptionCheck: PreflightCheck {
     let context: PreflightContext
     let draft: PlanDraft
@@ -27,8 +27,8 @@ struct PreemptionCheck: PreflightCheck {
                     if let preemption = state.preemption(for: move.pod) { found.append((move, preemption)) }
                 }
             }
-            // Collect the preempted pods for all Pending pods of the wave. Each Pending pod may preempt another pod of
-            // the same workload, so the losses add up.
+            // Collect the preempted pods for all Pending pods of the wave together. Several Pending pods may each
+            // preempt one replica of the same workload. That workload then loses several replicas at once.
             let victims = found.flatMap(\.1.victims)
             for (move, preemption) in found where reported.insert(pods[move.pod].workload).inserted {
                 result.add(warning(for: move, preemption, among: victims, wave, healthy))
@@ -55,8 +55,8 @@ struct PreemptionCheck: PreflightCheck {
 
     /// Builds the warning that the evicted pod of `move` may preempt a pod of lower priority.
     ///
-    /// - Parameter victims: All pods that may be preempted in this wave. A pod is listed once for each pod that may
-    ///   preempt it.
+    /// - Parameter victims: All pods that may be preempted in this wave. A pod is listed several times if several pods
+    ///   may preempt it.
     private func warning(
         for move: DraftWave.Move,
         _ preemption: WaveSearchState.Preemption,

@@ -33,8 +33,8 @@ struct SharedReadWriteOnceVolumeCheck: PreflightCheck {
 
     private func mayBeSeparated(_ pods: [Int], from node: Int) -> Bool {
         let targets = Set(pods.flatMap { context.indexed.nodeFilters.nodes(for: $0) }).subtracting([node])
-        // The pods stay together if at most one of them lacks a pod affinity to the others. That one pod may go to any
-        // node, and the others follow it.
+        // Check whether the pods could end up on different nodes. One pod without pod affinity is harmless: it goes to
+        // any node, and the other pods follow it. Two pods without affinity to the others may go to different nodes.
         return targets.count > 1 && pods.count { !hasAffinity(toOneOf: pods, pod: $0) } > 1
     }
 

@@ -48,16 +48,16 @@ extension WorkloadID {
     /// cautiously, because many controllers and caches cannot run as two instances.
     ///
     /// - Parameters:
-    ///   - workload: The pod's workload. If another object owns the workload, the replicas must be changed in that
-    ///     owner, which would revert a direct change.
+    ///   - workload: The pod's workload. Another object, such as a custom resource, may own the workload. The user must
+    ///     then change the replicas in that owner, because a direct change would be reverted.
     ///   - autoscaler: The name of the HorizontalPodAutoscaler that sets the replicas.
     fileprivate func singleReplicaFix(for pod: Pod, of workload: Workload?, _ autoscaler: String?) -> LocalizableMessage
     {
         let owner = workload?.owner
         let acceptOutage: LocalizableMessage = "accept the outage, and choose a quiet time for it"
         let addReplica: LocalizableMessage = "accept the outage; if it can run twice, add a replica first"
-        // Do not suggest a second replica if a pod owns the workload, or if the workload uses the `Recreate` strategy.
-        // A pod is the owner in a LeaderWorkerSet: the leader pod of each group owns that group's workload.
+        // Do not suggest a second replica if the workload uses the `Recreate` strategy, or if its owner is a pod. For
+        // example, in a LeaderWorkerSet, each leader pod owns the workload of its group.
         if owner?.kind == "Pod" || workload?.usesRecreateStrategy == true { return acceptOutage }
         if let owner { return "\(addReplica), in the \(owner.kind) \(owner.name) that manages the \(kind)" }
         // Do not suggest a second replica for a StatefulSet or a pod with an `emptyDir`. Each replica would have

@@ -11,8 +11,8 @@ struct UndrainableNodeCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        // Copy the simulated cluster before the first wave and after the last wave. The simulated drains below change
-        // these copies, and later simulations depend on those changes.
+        // Copy two states of the simulated cluster: before the first wave, and after the last wave. The code below
+        // simulates drains on these copies. Each simulation must see the changes of the previous ones.
         var (start, end) = (search.start, search.end)
         let failedNodes = search.draft.unplanned.sorted()
         for node in failedNodes { result.obstacles += explainFailure(of: node, in: &end) }
@@ -44,8 +44,8 @@ struct UndrainableNodeCheck: PreflightCheck {
         }
     }
 
-    /// Finds the scheduling rules, such as anti-affinity, that would still block the node after the user has solved the
-    /// reported problems.
+    /// Finds further scheduling rules, such as anti-affinity, that block the node. The user would otherwise see them
+    /// only after solving the reported problems.
     ///
     /// Returns nothing if one of the reported problems is not about scheduling.
     private func unreportedRules(
@@ -68,8 +68,9 @@ struct UndrainableNodeCheck: PreflightCheck {
         return obstacles(for: remaining.subtracting(ignored), on: node, in: &end)
     }
 
-    /// Reports the pods of a skipped node that fit on no other node, neither before the first wave nor after the last
-    /// wave. Leaves out `explainedPods`, which are already reported.
+    /// Reports the pods that fit on no other node, for a node that the search for waves has skipped. A pod is reported
+    /// only if it fits nowhere both before the first wave and after the last wave. The pods in `explainedPods` are
+    /// already reported, and are left out.
     private func unreportedPods(
         on node: Int,
         except explainedPods: Set<Int>,
@@ -97,14 +98,14 @@ struct UndrainableNodeCheck: PreflightCheck {
         let blocking = unschedulable.filter {
             !waiting.contains($0) || reasonNotToWait($0, for: node, in: state) != nil
         }
-        // Simulate the drain before reporting these pods. One pod may still be able to stay Pending until its node is
-        // back, if it is the last pod evicted under its PDB.
+        // Simulate the drain before reporting these pods as blocking. One of them may be the last pod to be evicted
+        // under its PDB. That pod blocks no other eviction, so it can stay Pending until its node is back.
         let canDrain = !blocking.isEmpty && waiting.isSuperset(of: blocking) && state.canDrain(node, ignoring: [])
         return canDrain ? [] : blocking
     }
 
-    /// Explains why the node cannot be drained, by naming each pod that fits on no other node. If every pod fits when
-    /// it is placed alone, names the scheduling rules that the pods break together.
+    /// Explains why the node cannot be drained. Names each pod that fits on no other node. Sometimes each pod fits
+    /// alone, but the pods do not fit together. The result then names the scheduling rules that they would break.
     private func explainFailure(of node: Int, in end: inout WaveSearchState) -> [DrainObstacle] {
         if let deadlock = waiverDeadlock(on: node, end) { return [deadlock] }
         let unschedulable = end.unschedulablePods(of: node)
@@ -113,8 +114,8 @@ struct UndrainableNodeCheck: PreflightCheck {
             return obstacles(for: rules, on: node, searchFailed: true, in: &end)
         }
         let blocking = blockingPods(among: unschedulable, of: node, in: &end)
-        // If `blocking` is empty, each pod alone could stay Pending until its node is back, but not all of them
-        // together. In that case, report all unschedulable pods.
+        // Report the pods in `blocking`. That list is empty if each single pod could stay Pending until its node is
+        // back. The pods then block the drain only together, so report all unschedulable pods.
         return obstacles(forPods: blocking.isEmpty ? unschedulable : blocking, on: node, in: &end)
     }
 
@@ -157,8 +158,8 @@ struct UndrainableNodeCheck: PreflightCheck {
     }
 
     /// Detects a deadlock that a waiver causes. With the waiver, the user has accepted that a pod stays Pending until
-    /// its own node is back. But the pod's disruption limit, such as a PDB, then blocks the other evictions on that
-    /// node.
+    /// its own node is back. But the Pending pod counts against its disruption limit, such as a PDB. The limit then
+    /// blocks the other evictions on that node.
     private func waiverDeadlock(on node: Int, _ end: WaveSearchState) -> DrainObstacle? {
         let pods = end.podsOnNode[node]
         let waiting = pods.filter { context.indexed.evictionResult[$0] == .mayWaitForNode }
@@ -186,15 +187,15 @@ struct UndrainableNodeCheck: PreflightCheck {
     /// Explains why the pod cannot stay Pending until its own node is back. Either the node would not accept the pod
     /// again, or a disruption limit, such as a PDB, would be exceeded meanwhile.
     ///
-    /// In the message, `why` directly follows the name of the node.
+    /// The result's property `why` is a sentence part. In the message, it directly follows the name of the node.
     private func reasonNotToWait(_ pod: Int, for node: Int, in end: WaveSearchState) -> ReasonNotToWait? {
         guard context.mayWaitForNode(pod, for: node) else { return context.reasonNotToReturn(pod, to: node) }
         var reason: ReasonNotToWait?
         context.ledger.forEachLimit(of: pod) { limit in
             let podsDown = end.countLimitUsage(end.podsOnNode[node]).first { $0.limit == limit }?.evictions ?? 0
             let (budget, allowed) = (context.ledger.limits[limit], context.ledger.allowedOnNode(limit))
-            // Another check reports a disruption limit, such as a PDB, that allows no eviction now. Here, assume that
-            // the user has solved that problem.
+            // Compute how many pods may be down at once. If the disruption limit, such as a PDB, allows no eviction
+            // now, another check reports that problem. Assume here that the user has solved it.
             let maxDown = allowed > 0 ? allowed : max(1, budget.expected - budget.desired)
             if podsDown <= maxDown || budget.toleratesNodeOutage { return }
             if case .component(let program)? = budget.operatorBlocker {
@@ -211,8 +212,8 @@ struct UndrainableNodeCheck: PreflightCheck {
         return reason
     }
 
-    /// Returns blocking findings for scheduling rules that no single pod of the node breaks, but that its pods break
-    /// together.
+    /// Returns blocking findings for the scheduling rules that the node's pods would break together. Each pod alone
+    /// would satisfy these rules.
     private func obstacles(
         for rules: PlacementRuleKinds,
         on node: Int,
@@ -229,8 +230,9 @@ struct UndrainableNodeCheck: PreflightCheck {
         return obstacles
     }
 
-    /// Picks a pod of the node to name in a finding about this rule. Prefers pods that have no waiver yet (the user's
-    /// acceptance of a finding), because a second waiver would not help.
+    /// Picks one pod of the node as the example for a finding about this rule. The user may then accept the finding
+    /// with a waiver for that pod. So pods without a waiver are preferred: a second waiver for the same pod would not
+    /// help.
     private func examplePod(for rule: Finding.Rule, on node: Int, in end: WaveSearchState) -> Int? {
         let all = end.podsOnNode[node]
         let pods =

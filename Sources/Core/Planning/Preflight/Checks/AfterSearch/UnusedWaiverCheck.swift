@@ -26,8 +26,8 @@ struct UnusedWaiverCheck: PreflightCheck {
         return result
     }
 
-    /// Whether a waiver (an accepted finding) that the plan does not need may still be needed during the run. A run
-    /// checks the nodes' hosts and the etcd members again, and may find new problems.
+    /// Whether the run may need this waiver, although the plan does not. A waiver is the user's acceptance of a
+    /// finding. A run checks the nodes' hosts and the etcd members again, and may produce new findings.
     private func mayApplyDuringRun(_ waiver: Waiver) -> Bool {
         guard context.waivers.moment < waiver.expires else { return false }
         return [.machineCheck, .machineUnknown].contains(waiver.rule)

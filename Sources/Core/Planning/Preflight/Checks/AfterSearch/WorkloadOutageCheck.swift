@@ -52,8 +52,8 @@ struct WorkloadOutageCheck: PreflightCheck {
         return min(evictions, limit.allowed) >= (limit.workloads.count > 1 ? 2 : max(2, limit.healthy))
     }
 
-    /// Returns the wave's moves of healthy pods, grouped by workload. Includes only pods whose disruption limit (such
-    /// as a PDB) is in `limits`, and pods that have no disruption limit.
+    /// Returns the wave's moves of healthy pods, grouped by workload. If a pod has a disruption limit, such as a PDB,
+    /// the pod is included only if `limits` contains that limit.
     private func healthyMoves(in wave: DraftWave, under limits: Set<Int>) -> [WorkloadID: [DraftWave.Move]] {
         var found: [WorkloadID: [DraftWave.Move]] = [:]
         for move in wave.moves {
@@ -92,7 +92,8 @@ struct WorkloadOutageCheck: PreflightCheck {
         )
     }
 
-    /// Explains why so many evictions are allowed at once.
+    /// Builds the text that explains why many pods of a workload may be evicted at once. The cause is a loose or
+    /// missing disruption limit, such as a PDB.
     private func cause(for limit: DisruptionLimit?) -> LocalizableMessage {
         guard let limit else { return ", as nothing limits how many leave at once" }
         return limit.allowedWithoutWaiver == nil ? "" : ", as the budget of \(limit.name) is waived"

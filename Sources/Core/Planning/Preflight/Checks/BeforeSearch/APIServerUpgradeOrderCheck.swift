@@ -17,8 +17,8 @@ struct APIServerUpgradeOrderCheck: PreflightCheck {
             context.indexed.isControlPlane($0) && blocked.contains($0) && !onlyWaiting.contains(nodeName($0))
         }
         let servers = causes.filter(context.indexed.servesAPI)
-        // Choose the control-plane nodes to report as the cause. Usually these are API server nodes. But the API server
-        // nodes may be blocked only because a node that runs only etcd is blocked.
+        // Choose the blocked control-plane nodes that the finding names as the cause. Prefer API server nodes. If no
+        // API server node has a problem of its own, name the blocked etcd nodes instead.
         let awaited = servers.isEmpty ? causes : servers
         result.holdBack(
             nodes.filter { !context.indexed.servesAPI($0) && !awaited.contains($0) },

@@ -96,9 +96,10 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
         }
     }
 
-    /// Why the control-plane node is unavailable, for example because it is NotReady. Nil if the node is available. A
-    /// cordon by the current run or by the plan's author is ignored, because the node is uncordoned after its
-    /// maintenance.
+    /// Why the control-plane node is unavailable, for example because it is NotReady. Nil if the node is available.
+    ///
+    /// A cordon does not make the node unavailable if the current run or the plan's author has set it. Such a node is
+    /// uncordoned after its maintenance.
     private func unavailability(of node: Node) -> UnavailableControlPlaneNode? {
         let isWaived = ActiveWaivers.externalRules.contains { context.waivers.waives($0, [node.name]) }
         if !node.ready {

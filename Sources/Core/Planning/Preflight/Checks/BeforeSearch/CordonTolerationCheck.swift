@@ -1,8 +1,9 @@
 import ClusterModel
 
-/// Reports pods that tolerate a cordon.
+/// Reports pods that tolerate the taint of a cordoned node.
 ///
-/// A run evicts such a pod once. If the pod returns to the same node, it is down during the maintenance.
+/// A run evicts such a pod once. The scheduler may put the replacement pod on the same node. The pod is then down
+/// during the node's maintenance.
 struct CordonTolerationCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]
@@ -36,8 +37,9 @@ struct CordonTolerationCheck: PreflightCheck {
         return result
     }
 
-    /// Warns if the node has more pods that tolerate a cordon than their disruption limit, such as a PDB, lets be down
-    /// together. The drain fails if all of these pods are scheduled on the cordoned node again.
+    /// Warns if too many pods on the node tolerate a cordon. After their eviction, all of these pods may be scheduled
+    /// on the cordoned node again. If their disruption limit, such as a PDB, does not let them be down together, the
+    /// drain then fails.
     private func checkBudgets(of tolerant: [Int], on node: Int, into result: inout PreflightCheckResult) {
         var podsByLimit: [Int: [Int]] = [:]
         for pod in tolerant {

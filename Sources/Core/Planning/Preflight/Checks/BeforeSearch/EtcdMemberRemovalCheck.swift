@@ -49,8 +49,8 @@ extension Node {
             ? "once it is drained, run \(ifRunning) before you switch it off" : "if its machine is off, \(ifPoweredOff)"
     }
 
-    /// The commands that remove the node's etcd member. The first is for a node that is powered on, and the second for
-    /// a node that is powered off.
+    /// Two commands for removing the node's etcd member. The first works while the node is powered on. The second is
+    /// for a node that is powered off.
     private var removalCommands: (LocalizableMessage, LocalizableMessage) {
         if kubeletVersion?.distribution == .k0s {
             return ("`k0s etcd leave` on it", "run `k0s etcd leave --peer-address ADDRESS` on another controller")

@@ -11,8 +11,8 @@ struct ExternalMaintenanceCheck: PreflightCheck {
             let node = context.indexed.node(index)
             let maintenance = context.externalMaintenance[node.name]
             let owner = context.waivers.ownCordon(of: node.name)?.cordonOwner
-            // Report a cordon that the plan's author has set as a blocking finding too. The author has implicitly
-            // accepted this finding, so it is shown only as a warning.
+            // If the plan's author has cordoned the node, add a blocking finding, as for other cordons. The plan
+            // automatically accepts this finding for the author, so the user sees only a warning.
             if let owner {
                 result.add(
                     DrainObstacle(

@@ -1,7 +1,7 @@
 import ClusterModel
 
-/// Removes from all later checks the blocked nodes that another controller is deleting. Further findings about such
-/// nodes would be useless.
+/// Finds the blocked nodes that another controller is deleting. Later checks ignore these nodes, because further
+/// findings about them would be useless.
 struct NodeBeingDeletedCheck: PreflightCheck {
     let context: PreflightContext
     let blockedNodes: Set<Int>

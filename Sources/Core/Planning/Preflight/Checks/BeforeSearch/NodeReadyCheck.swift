@@ -34,8 +34,8 @@ struct NodeReadyCheck: PreflightCheck {
         return result
     }
 
-    /// A hint to use `--powered-off`, for a NotReady node that has terminating pods. On a powered-off node, such pods
-    /// keep their volumes, so their replacement pods cannot start.
+    /// Builds a hint that suggests `--powered-off` for a NotReady node with terminating pods. If the node is powered
+    /// off, these pods never release their volumes. So their replacement pods cannot start.
     private func poweredOffHint(for node: Node) -> LocalizableMessage {
         guard wording == OrchestratorWording(), cluster.pods(on: node.name).contains(where: \.terminating) else {
             return ""

@@ -9,8 +9,8 @@ struct NodeReplacementCheck: PreflightCheck {
         var result = PreflightCheckResult()
         guard case .replace(_, let replacement?) = context.request.purpose else { return result }
         guard let index = context.indexed.nodeIndex[replacement] else {
-            // The replacement node does not exist. Block the nodes without a finding, because `UnknownNodeNameCheck`
-            // reports the unknown name.
+            // The replacement node does not exist, so block the drain. Add no finding here, because
+            // `UnknownNodeNameCheck` reports the unknown name.
             result.blockedNodes = nodes
             return result
         }
@@ -28,8 +28,8 @@ struct NodeReplacementCheck: PreflightCheck {
                 )
             }
         } else if let evicted = cluster.podsEvictedByTaints(from: replacement).first {
-            // The replacement node gets the taints of the old node. A `NoExecute` taint would evict pods from the
-            // replacement node regardless of PDBs, so block the replacement.
+            // Evenkeel copies the taints of the old node to the new node. Here, a `NoExecute` taint would evict a pod
+            // from the new node, regardless of PDBs. So block the drain of the old node.
             for node in nodes {
                 result.add(
                     DrainObstacle(

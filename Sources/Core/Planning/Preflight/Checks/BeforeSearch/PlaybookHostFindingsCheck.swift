@@ -41,8 +41,8 @@ struct PlaybookHostFindingsCheck: PreflightCheck {
 }
 
 extension MaintenancePolicy {
-    /// True if the user has accepted this finding of a playbook's check on a node. A run calls this function when it
-    /// repeats those checks.
+    /// True if the user has accepted this finding with a waiver. The finding comes from a check that the playbook runs
+    /// on a node. A run repeats those checks, and then calls this function.
     package func waives(machineFinding finding: Finding, at moment: Instant) -> Bool {
         let subjects = [finding.subject, finding.node].compactMap(\.self)
         return ActiveWaivers(policy: self, moment: moment).matchingWaiver(for: finding.rule, subjects) != nil

@@ -1,7 +1,8 @@
 import ClusterModel
 package import KubernetesReleases
 
-/// Reports what the Kubernetes releases up to the target version remove or require, and add-ons that are too old.
+/// Reports what the cluster must change for the Kubernetes releases up to the target version. Examples are removed APIs
+/// or flags, and add-ons that are too old.
 struct ReleaseChangesCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]
@@ -126,8 +127,8 @@ struct ReleaseChangesCheck: PreflightCheck {
     ///
     /// - Parameters:
     ///   - affected: The nodes that have the problem.
-    ///   - isShared: True if several nodes have the problem. The suggested waiver (the user's acceptance of the
-    ///     finding) then names the release change, and not a single node.
+    ///   - isShared: True if several nodes have the problem. The finding then suggests accepting the release change
+    ///     once for all nodes, and not for a single node.
     private func report(
         _ concern: UpgradeIssue,
         on affected: [Int],
@@ -221,8 +222,9 @@ struct ReleaseChangesCheck: PreflightCheck {
 }
 
 extension PlanRequest {
-    /// The Kubernetes version that the upgraded components will run. In the test phase of an upgrade that can be rolled
-    /// back, only the control plane is upgraded. `targetVersion` is then nil, so the version of `trialPhase` is used.
+    /// The Kubernetes version that the upgraded components will run. An upgrade that can be rolled back starts with a
+    /// test phase, which upgrades only the control plane. In that phase `targetVersion` is nil, so the version comes
+    /// from `trialPhase`.
     fileprivate var targetRelease: Version? { targetVersion ?? (trialPhase?.kind == .trial ? trialPhase?.to : nil) }
 }
 

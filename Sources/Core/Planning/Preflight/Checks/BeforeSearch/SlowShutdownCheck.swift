@@ -83,11 +83,11 @@ struct SlowShutdownCheck: PreflightCheck {
         )
     }
 
-    /// Blocks the node if pods must terminate one after another, and the sum of their grace periods exceeds the drain
-    /// timeout.
+    /// Blocks the node if its pods need too long to terminate one after another.
     ///
-    /// This affects pods that keep their name, such as StatefulSet pods. Such a pod is recreated only after it has
-    /// terminated. Until then, its disruption limit, such as a PDB, blocks the next eviction.
+    /// Some pods keep their name, such as StatefulSet pods. Such a pod is recreated only after it has terminated. Until
+    /// then, its disruption limit, such as a PDB, blocks the next eviction. So the grace periods add up, and their sum
+    /// must not exceed the drain timeout.
     private func obstacles(forSequentialPods pods: [Int], on node: Int) -> [DrainObstacle] {
         var podsByLimit: [Int: [Int]] = [:]
         for pod in pods { context.ledger.forEachLimit(of: pod) { podsByLimit[$0, default: []].append(pod) } }

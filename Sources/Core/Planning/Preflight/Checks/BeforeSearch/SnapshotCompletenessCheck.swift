@@ -85,8 +85,8 @@ extension Finding {
 }
 
 extension SnapshotWarning {
-    /// The advice for the user and the severity for this snapshot warning. Nil if another finding already reports the
-    /// problem, as a check that Evenkeel could not do.
+    /// The advice and the severity for this snapshot warning. Nil for a warning about missing permissions, because
+    /// another finding already reports that problem.
     fileprivate var advice: (fix: LocalizableMessage, severity: Finding.Severity)? {
         switch self {
         case .unknownNode: ("take the nodes and the pods at the same moment", .warning)

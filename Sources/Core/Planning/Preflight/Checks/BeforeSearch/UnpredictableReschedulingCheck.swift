@@ -48,8 +48,8 @@ struct UnpredictableReschedulingCheck: PreflightCheck {
         return result
     }
 
-    /// Creates up to two blocking findings about this risk on the node. One covers the pods for which the user has
-    /// accepted the risk with a waiver. The other covers the remaining pods.
+    /// Creates up to two blocking findings about this eviction risk on the node. The user may have accepted the risk
+    /// for some pods with a waiver. One finding covers those pods, and the other covers the remaining pods.
     private func obstacles(
         for risk: EvictionRisk,
         of pods: [Int],
@@ -151,8 +151,8 @@ extension EvictionRisk {
     /// because users cannot check the rules of that scheduler.
     fileprivate var severity: Finding.Severity { self == .scheduler(EvictionRisk.gkeScheduler) ? .note : .warning }
 
-    /// Returns the names, such as the pod's or its workload's, that the user can give in a waiver to accept this risk.
-    /// Empty if the risk cannot be accepted.
+    /// Returns object names, such as the names of the pod and its workload. To accept this eviction risk, the user
+    /// gives one of the names in a waiver. Empty if the risk cannot be accepted.
     fileprivate func subjects(of pod: Pod, on node: String) -> [String] {
         switch self {
         case .unknownField(let name), .gate(let name), .scheduler(let name): [name] + pod.waiverSubjects

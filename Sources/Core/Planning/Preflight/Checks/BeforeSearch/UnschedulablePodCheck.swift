@@ -8,8 +8,8 @@ struct UnschedulablePodCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        // A cache of the first node on which a pod would fit if the node were empty. The key identifies a class of pods
-        // with equal requests and node requirements.
+        // A cache: for each class of pods, the first node that could hold such a pod if the node were empty. Pods of
+        // one class have equal requests and node requirements.
         var hosts: [Int32: Int?] = [:]
         for node in nodes {
             for pod in context.indexed.evictablePods[node]

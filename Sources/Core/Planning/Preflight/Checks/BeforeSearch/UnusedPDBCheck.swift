@@ -31,8 +31,8 @@ struct UnusedPDBCheck: PreflightCheck {
         return result
     }
 
-    /// Guesses for which workload with zero replicas the PDB is meant. Prefers a workload whose pod labels match the
-    /// PDB's selector. Otherwise returns a workload whose pod labels are unknown.
+    /// Guesses which workload the PDB belongs to, among the workloads with zero replicas. Prefers a workload whose pod
+    /// labels match the PDB's selector. Otherwise returns a workload whose pod labels are unknown.
     private static func likelyWorkload(of budget: DisruptionBudget, among scaledToZero: [Workload]) -> WorkloadID? {
         let selected = scaledToZero.filter {
             $0.scaledToZeroLabels.map { budget.selector?.matches($0) ?? false } ?? false
