@@ -34,8 +34,8 @@ package struct MessageOutbox<Message: Sendable>: Sendable {
     ///
     /// - Parameters:
     ///   - limit: how long the delivery may continue after `body` has ended.
-    ///   - waitForStop: lets the user end the delivery sooner. This closure is called after `body`, and the delivery
-    ///     stops when the closure returns. If nil, only `limit` applies.
+    ///   - waitForStop: waits until the user asks to stop. It is called after `body`. When it returns, the delivery
+    ///     ends. If nil, only `limit` applies.
     package static func during<Value: Sendable>(
         _ boxes: [MessageOutbox],
         time: any WallClock,

@@ -27,9 +27,8 @@ extension ExternalMaintenance {
         }
     }
 
-    /// An index into the table `markers`, which lists the known labels, annotations, taints and conditions of other
-    /// tools. Maps the first byte of a key to positions in the table. The index is for speed: thousands of nodes have
-    /// dozens of labels each.
+    /// The positions in the table `markers`, grouped by the first byte of the label, annotation, taint or condition.
+    /// This lookup is for speed: thousands of nodes have dozens of labels each.
     private static let markersByFirstByte = Dictionary(grouping: markers.indices) { markers[$0].key.utf8.first ?? 0 }
 
     /// Detects from a node's metadata that another tool is working on the node. If several entries of the table

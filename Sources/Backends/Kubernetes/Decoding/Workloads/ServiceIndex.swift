@@ -29,7 +29,7 @@ struct ServiceIndex {
 }
 
 extension ServiceIndex {
-    /// The DaemonSets whose pods one of the Services selects.
+    /// The DaemonSets that are behind a Service.
     func daemonSets(in cluster: Cluster) -> Set<WorkloadID> {
         if selectors.isEmpty { return [] }
         var found: Set<WorkloadID> = []

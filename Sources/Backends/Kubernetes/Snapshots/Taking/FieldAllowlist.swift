@@ -18,7 +18,7 @@ indirect enum FieldAllowlist: Sendable {
     case presence
     /// A Lease's `holderIdentity`, which has the form `NODE_UUID`. Only the node name is kept.
     case leaseHolder
-    /// A CEL expression. Its string literals may contain names.
+    /// A CEL expression. An anonymous snapshot must hide the names in its string literals.
     case expression
     /// A container's command line. The snapshot keeps only the API server's `--etcd-servers` flag.
     case etcdServersFlag

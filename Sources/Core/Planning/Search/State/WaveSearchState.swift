@@ -33,8 +33,8 @@ struct WaveSearchState {
     /// For each node that still has to be drained: its evictions under each disruption limit, such as a PDB. Sorted by
     /// the index of the limit.
     var limitUsage: [[DisruptionLimitUsage]]
-    /// For each node that still has to be drained: how many rounds of evictions its original pods need. Pods that the
-    /// search moves onto the node are not included.
+    /// For each node that still has to be drained: in how many batches the PDBs let its pods be evicted. Only the pods
+    /// that are on the node before the first wave count.
     private(set) var initialRounds: [Int]
     /// For each node that still has to be drained: its expected position in the drain order. Higher means later.
     var drainPosition: [Int]
