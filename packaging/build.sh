@@ -19,6 +19,9 @@ install_files() {
     install_playbooks "$tree"
     install -D -m 0644 -t "$tree/usr/share/doc/evenkeel" "$project/README.md" \
         "$project"/docs/*.yaml "$work/evenkeel.spdx.json"
+    # The program's messages name pages of the manual, and a closed site has no other copy of them.
+    install -D -m 0644 -t "$tree/usr/share/doc/evenkeel/docs" "$project"/docs/*.*
+    install -D -m 0644 -t "$tree/usr/share/doc/evenkeel/docs/sites" "$project"/docs/sites/*.md
     install -D -m 0644 -t "$tree/usr/lib/systemd/system" "$here"/*.service
     write_manual "$tree/usr/share/man/man1"
     for shell in bash-completion/completions/evenkeel zsh/site-functions/_evenkeel \
